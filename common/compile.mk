@@ -11,17 +11,9 @@ PKGS      := libqb libcurl libcrypto json-c libxml-2.0 libmnl
 # version, so an agent that was linked with one would not start after an upgrade.
 HEADER_PKGS := pacemaker
 
-# C23, if the compiler knows it. The packages are built by the distributions' own compilers, the oldest of
-# which is gcc 7 (SLES 15), so the sources must also be valid C11. The analysers of `make lint` read them as that.
-OLDEST_STANDARD := -std=gnu11
-STANDARD  := $(shell $(CC) -std=gnu23 -E -x c /dev/null >/dev/null 2>&1 && echo -std=gnu23 || echo $(OLDEST_STANDARD))
-
+STANDARD  := -std=gnu23
 WARNINGS  := -Wall -Wextra -Wshadow -Wformat=2 -Wvla -Wstrict-prototypes -Wmissing-prototypes \
              -Wpointer-arith -Wwrite-strings -Wundef
-# gcc 7 (SLES 15) and 8 wrongly warn about the fields that a nested designated initializer omits.
-ifneq ($(filter 7 7.% 8 8.%,$(shell $(CC) -dumpversion 2>/dev/null)),)
-WARNINGS  += -Wno-missing-field-initializers
-endif
 # Distributions choose a level of _FORTIFY_SOURCE themselves.
 HARDEN    := -fstack-protector-strong -fPIE $(if $(SANITIZE)$(findstring \
              _FORTIFY_SOURCE,$(CFLAGS) $(CPPFLAGS)),,-U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=2)
@@ -33,14 +25,14 @@ PKG_CFLAGS = $(eval PKG_CFLAGS := $(shell pkg-config --cflags $(PKGS)) \
              $(shell pkg-config --cflags-only-I $(HEADER_PKGS)))$(PKG_CFLAGS)
 PKG_LIBS   = $(eval PKG_LIBS := $(shell pkg-config --libs $(PKGS)) -lresolv)$(PKG_LIBS)
 
-ALL_CPPFLAGS = -D_GNU_SOURCE -DPCMK_ALLOW_DEPRECATED=0 -Icommon \
+ALL_CPPFLAGS = -D_GNU_SOURCE -DPCMK_ALLOW_DEPRECATED=0 -Icommon -Iagents/$(COMMAND) \
                $(patsubst -I%,-isystem%,$(PKG_CFLAGS)) $(CPPFLAGS)
 ALL_CFLAGS   = $(STANDARD) $(CFLAGS) $(WARNINGS) $(WERROR) $(HARDEN) $(SANITIZER)
 # glibc before 2.34 has the thread functions in a separate library.
 ALL_LDFLAGS  = -pie -pthread -Wl,-z,relro,-z,now -Wl,--as-needed $(LDFLAGS)
 
-SOURCES  := $(filter-out common/tests/%,$(wildcard common/*/*.c agents/*/*.c agents/*/decide/*.c \
-            agents/nginx/accepts/*.c))
+SOURCES  := $(filter-out $(wildcard common/tests/* agents/*/tests/*),\
+            $(wildcard common/*/*.c agents/*/*.c agents/*/*/*.c))
 LIB      := $(B)/libocf-aws.a
 LIB_OBJ  := $(patsubst %.c,$(B)/obj/%.o,$(filter common/%,$(SOURCES))) $(B)/version.o $(B)/catalogue.o
 PROGRAMS := $(AGENTS:%=$(B)/agents/%) $(FENCE_AGENTS:%=$(B)/fence/%) $(B)/bin/$(COMMAND)
@@ -50,7 +42,7 @@ DECIDE   := $(B)/libexec/decide
 ACCEPTS  := $(B)/libexec/nginx-accepts
 # The checker of xml/parts, which only the build runs.
 CHECKER  := $(B)/check-parts
-CHECKER_SOURCES := $(wildcard agents/$(COMMAND)/checker*.c)
+CHECKER_SOURCES := $(wildcard agents/$(COMMAND)/setup/checker*.c)
 sources_of = $(filter-out $(CHECKER_SOURCES),$(filter agents/$1/%,$(SOURCES)))
 
 # Tests lie in tests/ beside what they test. Programs are test_*, tool_* and fuzz_*; what else is
@@ -98,9 +90,9 @@ RECOMMENDED      := xml/defaults/recommended.conf
 each_recommended  = sed -n 's|^\([a-z_]*\)=\(.*\)|$1|p' $(RECOMMENDED)
 
 # The recommended values, and the catalogue of findings as one string, with these values for @NAME@.
-CATALOGUE := $(sort $(wildcard common/check/catalogue/*.xml))
+CATALOGUE := $(sort $(wildcard common/findings/catalogue/*.xml))
 
-$(B)/catalogue.c: $(RECOMMENDED) $(CATALOGUE) common/check/catalogue/. common/compile.mk
+$(B)/catalogue.c: $(RECOMMENDED) $(CATALOGUE) common/findings/catalogue/. common/compile.mk
 	@mkdir -p $(@D)
 	{ $(call each_recommended,const char recommended_\1[] = "\2";); \
 	  echo 'const char catalogue_xml[] = "<catalogue>"'; \
@@ -124,11 +116,10 @@ $(B)/parts.c: $(RECOMMENDED) $(PARTS) $(STEPS) xml/parts/README.md xml/parts/. $
 # The Japanese messages, as a table. Each text of the file is one line.
 $(B)/translations.c: agents/$(COMMAND)/ja.po common/compile.mk
 	@mkdir -p $(@D)
-	{ echo '#include "translation.h"'; echo 'const struct translation translations[] = {'; \
+	{ echo '#include "cli/translation.h"'; echo 'const struct translation translations[] = {'; \
 	  sed -n '/^msgid ""/,/^$$/d; s/^msgid \(.*\)/{\1,/p; s/^msgstr \(.*\)/\1},/p' $<; echo '{0}};'; } >$@
 
-$(B)/translations.o: private ALL_CPPFLAGS += -Iagents/$(COMMAND)
-$(B)/translations.o: agents/$(COMMAND)/translation.h
+$(B)/translations.o: agents/$(COMMAND)/cli/translation.h
 
 $(B)/bin/$(COMMAND) $(B)/tests/test_plan_properties $(B)/tests/test_notify: $(B)/parts.o $(B)/translations.o
 # The getrandom() of setup must not come from the helpers for fuzzing.
@@ -157,7 +148,7 @@ $(PROGRAMS) $(DECIDE) $(ACCEPTS) $(CHECKER): $(LIB)
 $(foreach p,$(PROGRAMS),$(eval $p: $(call objects_of,$(call sources_of,$(notdir $p)))))
 $(DECIDE): $(call objects_of,$(call sources_of,postgresql))
 $(ACCEPTS): $(call objects_of,$(call sources_of,nginx))
-$(CHECKER): $(call objects_of,$(CHECKER_SOURCES) $(addprefix agents/$(COMMAND)/,kinds.c pool.c))
+$(CHECKER): $(call objects_of,$(CHECKER_SOURCES) $(addprefix agents/$(COMMAND)/,setup/kinds.c cli/pool.c))
 
 # The source of a test program, the helpers beside it, and the agent that it tests without its main().
 linked_with = $1 $(foreach s,$(filter $(dir $1)%,$(TEST_SOURCES)),$(if \

@@ -3,16 +3,18 @@
 #include "association.h"
 
 #include "cluster/resources.h"
+#include "ocf/client.h"
+#include "ocf/link.h"
 #include "ocf/rivals.h"
 #include "vip/not_checked.h"
 
 #include <stdio.h>
 
-#define DISPLACED_MS 1000 /* how long association_find_displaced() waits for IMDS */
+constexpr int DISPLACED_MS = 1000; /* how long association_find_displaced() waits for IMDS */
 
 /* See read_updated(). */
 #define UPDATE_KEY "being-updated"
-#define UPDATE_MS  60000
+constexpr int UPDATE_MS = 60000;
 
 /* --- instance metadata ----------------------------------------------------------------------- */
 
@@ -23,7 +25,7 @@
 static void
 fill_private_ip(struct ocf_ctx *ctx, struct elastic_ip *p)
 {
-    struct err e = {0};
+    struct err e = {};
 
     if (p->private_ip.family == 0 &&
         instance_primary_ip(&ctx->client.instance, &p->nic, ctx->deadline, &p->private_ip, &e) <
@@ -38,8 +40,8 @@ association_known_private_ip(struct ocf_ctx *ctx, struct addr *ret)
 {
     const struct elastic_ip *p = ctx->params;
     const struct deadline from_cache = deadline_cap(ctx->deadline, 0);
-    struct instance_nic nic = {0};
-    struct err ignored = {0};
+    struct instance_nic nic = {};
+    struct err ignored = {};
 
     *ret = p->private_ip;
     return ret->family != 0 ||
@@ -71,7 +73,7 @@ shown_by_imds(struct ocf_ctx *ctx)
     struct elastic_ip *p = ctx->params;
     OCF_BUF struct buf cached = BUF_INIT(ADDR_TEXT_MAX - 1);
     struct addr public_ip = p->public_ip;
-    struct err ignored = {0};
+    struct err ignored = {};
 
     if (public_ip.family == 0 && (!cache_get(&ctx->cache, p->allocation_id, &cached) ||
                                   !addr_parse(buf_str(&cached), &public_ip))) {
@@ -89,7 +91,7 @@ association_find_displaced(struct ocf_ctx *ctx, struct addr *ret)
     const struct elastic_ip *p = ctx->params;
     struct deadline d = deadline_cap(ctx->deadline, DISPLACED_MS);
     struct addr_list all = {.n = 0};
-    struct err e = {0};
+    struct err e = {};
     int rc = 0;
 
     if (p->private_ip.family == 0 || strcmp(p->now.eni_id, p->nic.eni_id) == 0) {
@@ -133,31 +135,30 @@ compare_elastic_ip(const struct elastic_ip *p, const struct rival *r)
 static struct addr
 private_ip_of(struct ocf_ctx *ctx, const char *private_ip, const char *interface)
 {
-    struct instance_nic nic = {0};
-    struct addr found = {0};
-    struct err ignored = {0};
+    struct instance_nic nic = {};
+    struct addr found = {};
+    struct err ignored = {};
     bool is_found = false;
 
     if (private_ip[0] != '\0') {
         is_found = param_parse_address(private_ip, &found);
-    } else if (ocf_nic(ctx, interface[0] == '\0' ? NULL : interface, &nic, &ignored) == 0) {
+    } else if (ocf_nic(ctx, interface[0] == '\0' ? nullptr : interface, &nic, &ignored) == 0) {
         is_found =
             instance_primary_ip(&ctx->client.instance, &nic, ctx->deadline, &found, &ignored) == 0;
     }
-    return is_found ? found : (struct addr){0};
+    return is_found ? found : (struct addr){};
 }
 
 /* pcs does not tell a validation the id of the resource. */
 static bool
 is_nameless(const struct ocf_ctx *ctx, const struct rival *r)
 {
-    return resource_find(r->cib, ctx->instance) == NULL;
+    return resource_find(r->cib, ctx->instance) == nullptr;
 }
 
 static bool
-is_validated(struct ocf_ctx *ctx, struct rival *r, const void *arg)
+is_validated(struct ocf_ctx *ctx, struct rival *r, const void *)
 {
-    (void)arg;
     return is_nameless(ctx, r) && rival_is(r, "elastic-ip") &&
            compare_elastic_ip(ctx->params, r) == SAME;
 }
@@ -169,13 +170,13 @@ is_validated(struct ocf_ctx *ctx, struct rival *r, const void *arg)
 static void
 read_updated(struct ocf_ctx *ctx, struct buf *ret)
 {
-    struct found_rival present = {0};
+    struct found_rival present = {};
     uint64_t ago_ms = 0;
 
     if (ocf_time_since(ctx, UPDATE_KEY "-since", &ago_ms) && ago_ms < UPDATE_MS &&
         ocf_entry_get(ctx, UPDATE_KEY, ret)) {
         ocf_entry_drop(ctx, UPDATE_KEY);
-    } else if (rivals_find(ctx, is_validated, NULL, &present)) {
+    } else if (rivals_find(ctx, is_validated, nullptr, &present)) {
         buf_addf(ret, "%s", present.id);
         ocf_entry_put(ctx, UPDATE_KEY, ret);
         ocf_time_note(ctx, UPDATE_KEY "-since");
@@ -199,7 +200,7 @@ shares_private_ip(struct ocf_ctx *ctx, struct rival *r, const void *updated)
         return false;
     }
     if (own.family == 0) {
-        own = private_ip_of(ctx, "", p->interface == NULL ? "" : p->interface);
+        own = private_ip_of(ctx, "", p->interface == nullptr ? "" : p->interface);
     }
     other = private_ip_of(ctx, rival_parameter(r, "private_ip"), rival_parameter(r, "interface"));
     return own.family != 0 && addr_equal(&own, &other);
@@ -209,7 +210,7 @@ int
 association_check_rivals(struct ocf_ctx *ctx, struct err *e)
 {
     OCF_BUF struct buf updated = BUF_INIT(RIVAL_ID_MAX);
-    struct found_rival other = {0};
+    struct found_rival other = {};
 
     if (ctx->operation == OCF_OP_VALIDATE) {
         read_updated(ctx, &updated);
@@ -268,10 +269,10 @@ report_not_found(struct ocf_ctx *ctx, struct err *e)
 static const char *
 message_of(const struct err *e)
 {
-    const char *code = e->aws_code[0] == '\0' ? NULL : strstr(e->text, e->aws_code);
-    const char *message = code == NULL ? NULL : strstr(code, ": ");
+    const char *code = e->aws_code[0] == '\0' ? nullptr : strstr(e->text, e->aws_code);
+    const char *message = code == nullptr ? nullptr : strstr(code, ": ");
 
-    return message == NULL ? e->text : message + 2;
+    return message == nullptr ? e->text : message + 2;
 }
 
 static void
@@ -299,7 +300,7 @@ static int
 read_association(struct ocf_ctx *ctx, struct err *e)
 {
     struct elastic_ip *p = ctx->params;
-    struct aws_session *aws = NULL;
+    struct aws_session *aws = nullptr;
     char public_ip[ADDR_TEXT_MAX];
     int rc = 0;
 
@@ -332,12 +333,11 @@ read_association(struct ocf_ctx *ctx, struct err *e)
  * Source: EC2 API Reference, AssociateAddress, DisassociateAddress.
  */
 static void
-call(struct ocf_ctx *ctx, const struct link *l, enum link_change change, bool dry_run,
+call(struct ocf_ctx *ctx, const struct link *, enum link_change change, bool dry_run,
      struct aws_call *ret)
 {
     const struct elastic_ip *p = ctx->params;
 
-    (void)l;
     if (change == LINK_TAKE) {
         aws_call_init(ret, &ec2_service, "AssociateAddress");
         aws_call_param(ret, p->now.allocation_id, "AllocationId");
@@ -358,12 +358,11 @@ call(struct ocf_ctx *ctx, const struct link *l, enum link_change change, bool dr
  * message names the address and the ENI, and needs the whole line.
  */
 static void
-settle(struct ocf_ctx *ctx, const struct link *l, enum link_change change, struct aws_call *c)
+settle(struct ocf_ctx *ctx, const struct link *, enum link_change change, struct aws_call *c)
 {
     const struct elastic_ip *p = ctx->params;
     const char *message = message_of(&c->error);
 
-    (void)l;
     if (change == LINK_TAKE && strcmp(c->error.aws_code, "InvalidParameterValue") == 0 &&
         p->private_ip.family != 0) {
         memmove(c->error.text, message, strlen(message) + 1);

@@ -3,6 +3,8 @@
 #include "association.h"
 #include "check/check.h"
 #include "ocf/active_marker.h"
+#include "ocf/client.h"
+#include "ocf/link.h"
 #include "public_subnet.h"
 #include "vip/open_connections.h"
 #include "vip/replies.h"
@@ -40,7 +42,7 @@ static const struct param rows[] = {
                   "interface's primary address.",
                   "Elastic IP の関連付け先となる、インターフェイスのプライベートアドレス。省略時は"
                   "プライマリアドレス。"}},
-    {0},
+    {},
 };
 
 static int
@@ -90,9 +92,8 @@ acquire_local(struct ocf_ctx *ctx, struct err *e)
 }
 
 static int
-release_local(struct ocf_ctx *ctx, struct err *e)
+release_local(struct ocf_ctx *ctx, struct err *)
 {
-    (void)e;
     active_marker_remove(ctx);
     return 0;
 }
@@ -128,8 +129,8 @@ preflight(struct ocf_ctx *ctx)
 {
     const struct elastic_ip *p = ctx->params;
     struct param_addresses sources;
-    struct addr displaced = {0};
-    struct err e = {0};
+    struct addr displaced = {};
+    struct err e = {};
 
     active_marker_preflight(ctx);
     if (link_read(ctx, &e) < 0) {
@@ -169,7 +170,7 @@ main(int argc, char **argv)
         {open_connections_rows, offsetof(struct elastic_ip, reset_connections)},
         {aws_params_rows, offsetof(struct elastic_ip, aws)},
         {aws_params_drift_rows, offsetof(struct elastic_ip, aws)},
-        {0}};
+        {}};
     static const struct ocf_agent agent = {
         .metadata = {.name = "elastic-ip",
                      .shortdesc = "Elastic IP address",

@@ -4,9 +4,10 @@
 
 #include "aws/ec2.h"
 #include "base/text.h"
+#include "ocf/client.h"
 
 /* `ocf-aws check` gives the whole validation 10 s. */
-#define LIMIT_MS 3000
+constexpr int LIMIT_MS = 3000;
 
 /* A firewall also gets what comes in for the node, by the gateway's table. A NAT instance does not.
  */
@@ -48,10 +49,10 @@ public_subnet_check(struct ocf_ctx *ctx, const struct instance_nic *nic, const s
 {
     const struct ec2_table_query query = {
         .vpc_id = nic->vpc_id, .every_route = true, .with_subnets = true};
-    OCF_CLEANUP(ec2_route_tables_done) struct ec2_route_tables all = {0};
-    const struct ec2_route_table *table = NULL;
-    struct aws_session *session = NULL;
-    struct err e = {0};
+    OCF_CLEANUP(ec2_route_tables_done) struct ec2_route_tables all = {};
+    const struct ec2_route_table *table = nullptr;
+    struct aws_session *session = nullptr;
+    struct err e = {};
 
     if (ocf_aws(ctx, &session, &e) < 0 ||
         ec2_describe_route_tables(session, &query, &all, deadline_cap(ctx->deadline, LIMIT_MS),
@@ -61,7 +62,7 @@ public_subnet_check(struct ocf_ctx *ctx, const struct instance_nic *nic, const s
     }
     ocf_passed(ctx, "ec2:DescribeRouteTables");
     table = ec2_table_of_subnet(&all, nic->subnet_id);
-    if (table == NULL) {
+    if (table == nullptr) {
         OCF_FINDING(ctx, "public-subnet-not-checked", "error", "EC2 lists no route table for it");
     } else if (!may_lead_out(&all, table, address)) {
         OCF_FINDING(ctx, "subnet-not-public", "subnet", nic->subnet_id, "table", table->id);

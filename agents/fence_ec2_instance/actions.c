@@ -15,8 +15,8 @@
  * calls a minute would fill the logs and CloudTrail. Therefore a failed attempt pauses before it
  * exits. The pause is a tenth of the time since the first attempt, and at most PAUSE_MAX_MS.
  */
-#define PAUSE_MAX_MS 10000
-#define PAUSE_MS     500
+constexpr int PAUSE_MAX_MS = 10000;
+constexpr int PAUSE_MS = 500;
 
 static void
 report_failure(const struct fence *f, const struct err *e)
@@ -68,7 +68,7 @@ static void
 restart(struct fence *f)
 {
     const struct fence_target *t = &f->target;
-    struct err e = {0};
+    struct err e = {};
 
     if (f->is_started || fence_start_after_stop(f, &e) == 0) {
         (void)printf("%s was stopped and is starting\n", t->label);
@@ -148,8 +148,8 @@ run_on(struct fence *f, struct err *e)
 static bool
 can_fence(const struct fence *f, const struct cluster_node *node)
 {
-    return node != NULL &&
-           (f->options->tag != NULL || node->instance[0] != '\0' || node->n_addresses > 0);
+    return node != nullptr &&
+           (f->options->tag != nullptr || node->instance[0] != '\0' || node->n_addresses > 0);
 }
 
 static int
@@ -158,8 +158,8 @@ run_status(struct fence *f, struct err *e)
     if (f->options->by_pacemaker) {
         const struct cluster_node *node = cluster_nodes_find(&f->nodes, f->target.node.name);
 
-        return f->options->plug_id != NULL || can_fence(f, node) ? FENCE_EXIT_OK
-                                                                 : FENCE_EXIT_FAILED;
+        return f->options->plug_id != nullptr || can_fence(f, node) ? FENCE_EXIT_OK
+                                                                    : FENCE_EXIT_FAILED;
     }
     TRY(fence_read_state(f, e));
     (void)printf("Status: %s (%s)\n", fence_is_off(f->target.state) ? "OFF" : "ON",
@@ -191,14 +191,14 @@ static int
 run_list(struct fence *f, struct err *e)
 {
     const struct fence_options *o = f->options;
-    OCF_FREE char *filter = must_have(strdup(o->filter == NULL ? "" : o->filter));
+    OCF_FREE char *filter = must_have(strdup(o->filter == nullptr ? "" : o->filter));
     char *value = filter;
     const char *name = strsep(&value, "=");
     const struct ec2_instance_query query = {.filter = name,
                                              .values = (const char *[]){value},
-                                             .n_values = value == NULL ? 0 : 1,
+                                             .n_values = value == nullptr ? 0 : 1,
                                              .is_broad = true};
-    OCF_EC2_INSTANCES struct ec2_instance_list found = {0};
+    OCF_EC2_INSTANCES struct ec2_instance_list found = {};
 
     if (o->by_pacemaker) {
         return list_nodes(f);
@@ -237,16 +237,17 @@ static void
 name_target(struct fence *f)
 {
     const struct fence_options *o = f->options;
-    const char *name = o->nodename == NULL && o->plug_id == NULL ? o->plug : o->nodename;
+    const char *name = o->nodename == nullptr && o->plug_id == nullptr ? o->plug : o->nodename;
     struct fence_target *t = &f->target;
 
-    if (name != NULL) {
+    if (name != nullptr) {
         const struct cluster_node *known = cluster_nodes_find(&f->nodes, name);
 
-        t->node = known != NULL ? *known : (struct cluster_node){0};
+        t->node = known != nullptr ? *known : (struct cluster_node){};
         (void)snprintf(t->node.name, sizeof(t->node.name), "%s", name);
     }
-    (void)snprintf(t->label, sizeof(t->label), "%.250s", o->plug != NULL ? o->plug : t->node.name);
+    (void)snprintf(t->label, sizeof(t->label), "%.250s",
+                   o->plug != nullptr ? o->plug : t->node.name);
 }
 
 /*
@@ -261,7 +262,7 @@ static int (*const actions[])(struct fence *f, struct err *e) = {
 int
 fence_run(struct fence *f)
 {
-    struct err e = {0};
+    struct err e = {};
     int code = 0;
 
     f->begun_s = deadline_wall_s(f->deadline);

@@ -10,7 +10,7 @@
 struct deadline
 fence_cluster_deadline(const struct fence *f)
 {
-    return f->options->waits ? deadline_in(&clock_system, NULL, CIB_LIMIT_MS, -1) : f->deadline;
+    return f->options->waits ? deadline_in(&clock_system, nullptr, CIB_LIMIT_MS, -1) : f->deadline;
 }
 
 struct deadline
@@ -33,14 +33,15 @@ fence_open_session(struct fence *f, struct err *e)
     const char *region = f->options->region;
 
     (void)fence_limit_request(f);
-    return region == NULL ? aws_client_session(&f->client, f->request, &f->session, e)
-                          : aws_client_session_in(&f->client, region, f->request, &f->session, e);
+    return region == nullptr
+               ? aws_client_session(&f->client, f->request, &f->session, e)
+               : aws_client_session_in(&f->client, region, f->request, &f->session, e);
 }
 
 bool
 fence_is_for_cluster(const struct fence *f)
 {
-    return f->options->by_pacemaker && f->options->nodename != NULL;
+    return f->options->by_pacemaker && f->options->nodename != nullptr;
 }
 
 uint64_t

@@ -224,7 +224,7 @@ void operator_tidy(struct deadline d);
 
 /* --- fence.c -------------------------------------------------------------------------------- */
 
-#define FENCE_PAUSE_AFTER_ERROR_MS 1000
+constexpr int FENCE_PAUSE_AFTER_ERROR_MS = 1000;
 
 /*!
  * \brief Return the deadline for a call of Pacemaker's tools

@@ -22,15 +22,15 @@
 #include <sys/prctl.h>
 #include <sys/wait.h>
 
-#define TEXT_MAX 262144
+constexpr int TEXT_MAX = 262144;
 
 /*
  * Time limit for an action without power_timeout. Pacemaker normally kills the agent before this
  * time is over.
  */
-#define UNLIMITED_MS 3600000
+constexpr int UNLIMITED_MS = 3600000;
 /* Time limit for actions that only read. Pacemaker's default for a monitor is 20 s. */
-#define READ_MS 15000
+constexpr int READ_MS = 15000;
 
 static int
 print(void (*write_text)(struct buf *))
@@ -57,11 +57,11 @@ wait_in_background(struct fence *f, int cancel_fd)
         return;
     }
     if (pid > 0) {
-        (void)waitpid(pid, NULL, 0);
+        (void)waitpid(pid, nullptr, 0);
         return;
     }
     if (setsid() >= 0 && daemon(1, 0) == 0) {
-        f->deadline = deadline_in(&clock_system, NULL, UNLIMITED_MS, cancel_fd);
+        f->deadline = deadline_in(&clock_system, nullptr, UNLIMITED_MS, cancel_fd);
         late_stop_wait(f);
     }
     _exit(0);
@@ -73,11 +73,11 @@ run_action(const struct fence_options *o, int cancel_fd)
     uint64_t delay_ms = o->stops ? o->delay_ms : 0;
     uint64_t wait_ms = o->has_timeout ? o->power_timeout_ms : UNLIMITED_MS;
     struct fence f = {.options = o, .client = {.options = &o->aws.client, .cache = &f.cache}};
-    struct err e = {0};
+    struct err e = {};
     int code = FENCE_EXIT_FAILED;
 
     f.deadline =
-        deadline_in(&clock_system, NULL, o->waits ? delay_ms + wait_ms : READ_MS, cancel_fd);
+        deadline_in(&clock_system, nullptr, o->waits ? delay_ms + wait_ms : READ_MS, cancel_fd);
     f.request = f.deadline;
     if (o->stops) {
         log_info("%s begins", o->action_name);
@@ -111,7 +111,7 @@ main(int argc, char **argv)
 {
     OCF_CLEANUP(fence_options_done) struct fence_options o;
     OCF_CLOSE int cancel_fd = -1;
-    struct err e = {0};
+    struct err e = {};
     int rc = 0;
 
     no_memory_exits_with(FENCE_EXIT_FAILED); /* exit code 0 would mean that the node is off */

@@ -23,14 +23,14 @@
 
 #include <stdio.h>
 
-#define POLL_MS 2000
+constexpr int POLL_MS = 2000;
 
 /*
  * An instance that is still running this long after the last request will not be stopped by that
  * request, because AWS refuses older signatures. Source: IAM User Guide, "AWS Signature Version 4
  * for API requests".
  */
-#define REQUEST_LIFETIME_S 300
+constexpr int REQUEST_LIFETIME_S = 300;
 
 /* --- the constraint ------------------------------------------------------------------------- */
 
@@ -38,7 +38,7 @@ static int
 change_constraint(const struct fence *f, const char *operation, const char *xml, struct err *e)
 {
     const char *const argv[] = {"cibadmin",   operation, "--scope=constraints",
-                                "--xml-text", xml,       NULL};
+                                "--xml-text", xml,       nullptr};
     OCF_BUF struct buf output = BUF_INIT(CIB_OUTPUT_MAX);
 
     return cib_ask(argv, fence_cluster_deadline(f), &output, e);
@@ -48,7 +48,7 @@ static void
 delete_ban(const struct fence *f, const char *id)
 {
     OCF_BUF struct buf xml = BUF_INIT(CIB_OUTPUT_MAX);
-    struct err e = {0};
+    struct err e = {};
 
     buf_addf(&xml, "<rsc_location id=\"%s\"/>", id);
     if (change_constraint(f, "--delete", buf_str(&xml), &e) < 0) {
@@ -69,7 +69,7 @@ create_ban(const struct fence *f, const struct cib *c, const char *id, const cha
     buf_addf(&xml, "<rsc_location id=\"%s\" node=\"", id);
     buf_add_xml(&xml, node);
     buf_adds(&xml, "\" score=\"-INFINITY\" rsc-pattern=\"!^(");
-    for (size_t i = 0; devices[i] != NULL; i++) {
+    for (size_t i = 0; devices[i] != nullptr; i++) {
         buf_addf(&xml, "%s%s", i == 0 ? "" : "|", cib_attribute(devices[i], "id"));
     }
     buf_adds(&xml, ")$\"/>");
@@ -90,7 +90,7 @@ delete_earlier_bans(const struct fence *f, const struct cib *c, const char *node
 {
     OCF_FREE const struct xml_node **bans = select_bans(c);
 
-    for (size_t i = 0; bans[i] != NULL; i++) {
+    for (size_t i = 0; bans[i] != nullptr; i++) {
         if (cib_is(bans[i], "node", node)) {
             delete_ban(f, cib_attribute(bans[i], "id"));
         }
@@ -106,7 +106,8 @@ parse_ban(const struct xml_node *ban, struct late_stop *ret)
     const char *action = strsep(&rest, ".");
     const char *instance = strsep(&rest, ".");
 
-    if (rest == NULL || !resource_id_is(instance, "i") || !parse_number(rest, &ret->requested_s)) {
+    if (rest == nullptr || !resource_id_is(instance, "i") ||
+        !parse_number(rest, &ret->requested_s)) {
         return false;
     }
     ret->restarts = strcmp(action, fence_action_names[FENCE_REBOOT]) == 0;
@@ -119,11 +120,11 @@ parse_ban(const struct xml_node *ban, struct late_stop *ret)
 static bool
 is_ban_deleted(const struct fence *f, const struct late_stop *s)
 {
-    OCF_CLEANUP(cib_done) struct cib c = {0};
-    struct err e = {0};
+    OCF_CLEANUP(cib_done) struct cib c = {};
+    struct err e = {};
 
     return s->is_banned && cib_read(fence_cluster_deadline(f), &c, &e) == 0 &&
-           xml_select(c.root, "constraints/*[@id='%s']", s->ban) == NULL;
+           xml_select(c.root, "constraints/*[@id='%s']", s->ban) == nullptr;
 }
 
 /* --- the end of the stop -------------------------------------------------------------------- */
@@ -136,27 +137,27 @@ is_ban_deleted(const struct fence *f, const struct late_stop *s)
 static bool
 is_down_for_cluster(const struct fence *f, const char *node)
 {
-    static const char *const argv[] = {"cibadmin", "--query", "--scope=status", NULL};
-    OCF_XML struct xml_document *x = NULL;
-    struct err e = {0};
+    static const char *const argv[] = {"cibadmin", "--query", "--scope=status", nullptr};
+    OCF_XML struct xml_document *x = nullptr;
+    struct err e = {};
 
     return cib_ask_xml(argv, fence_cluster_deadline(f), &x, &e) == 0 &&
            xml_select(xml_root(x, "status"),
                       "*[@uname='%s'][@expected='member' or @in_ccm='true' or @in_ccm > 0]",
-                      node) == NULL;
+                      node) == nullptr;
 }
 
 /* Start the instance. Returns false if the start should be tried again. */
 static bool
 restart(struct fence *f, const char *node)
 {
-    struct err e = {0};
+    struct err e = {};
 
     if (f->target.hibernates) {
         operator_show_hibernated(f, node, f->target.id);
         return true;
     }
-    if (fence_send_start(f, NULL, &e) == 0) {
+    if (fence_send_start(f, nullptr, &e) == 0) {
         log_notice("%s was stopped and is starting", f->target.id);
         return true;
     }
@@ -174,7 +175,7 @@ static bool
 has_ended(struct fence *f, const char *node, const struct late_stop *s)
 {
     const struct cluster_node *known = cluster_nodes_find(&f->nodes, node);
-    struct err e = {0};
+    struct err e = {};
 
     if (strcmp(f->target.id, s->instance) != 0) {
         (void)snprintf(f->target.id, sizeof(f->target.id), "%s", s->instance);
@@ -186,7 +187,7 @@ has_ended(struct fence *f, const char *node, const struct late_stop *s)
          * An instance that EC2 does not list may be in the region of another fence device. It is
          * only known to be gone if the node has a new instance.
          */
-        return e.code == -ERR_NOT_FOUND && known != NULL && known->instance[0] != '\0' &&
+        return e.code == -ERR_NOT_FOUND && known != nullptr && known->instance[0] != '\0' &&
                strcmp(known->instance, s->instance) != 0;
     }
     if (f->target.state == EC2_INSTANCE_RUNNING) {
@@ -218,8 +219,8 @@ late_stop_begin(struct fence *f)
 {
     const char *node = f->target.node.name;
     struct late_stop *s = &f->late_stop;
-    OCF_CLEANUP(cib_done) struct cib c = {0};
-    struct err e = {0};
+    OCF_CLEANUP(cib_done) struct cib c = {};
+    struct err e = {};
 
     s->restarts = f->options->action == FENCE_REBOOT;
     s->requested_s = (uint64_t)deadline_wall_s(f->deadline);
@@ -256,8 +257,8 @@ late_stop_start_later(struct fence *f)
 void
 late_stop_forget(const struct fence *f)
 {
-    OCF_CLEANUP(cib_done) struct cib c = {0};
-    struct err e = {0};
+    OCF_CLEANUP(cib_done) struct cib c = {};
+    struct err e = {};
 
     if (fence_is_for_cluster(f) && cib_read(fence_cluster_deadline(f), &c, &e) == 0) {
         delete_earlier_bans(f, &c, f->target.node.name);
@@ -280,8 +281,8 @@ late_stop_check_all(struct fence *f, const struct cib *c)
 {
     OCF_FREE const struct xml_node **bans = select_bans(c);
 
-    for (size_t i = 0; bans[i] != NULL; i++) {
-        struct late_stop s = {0};
+    for (size_t i = 0; bans[i] != nullptr; i++) {
+        struct late_stop s = {};
 
         if (parse_ban(bans[i], &s)) {
             (void)try_to_finish(f, cib_attribute(bans[i], "node"), &s);

@@ -39,13 +39,13 @@ add_parameter(struct buf *out, const struct fence_option *o, bool is_older_name)
     buf_addf(out, "    <parameter name=\"%s\" unique=\"0\" required=\"0\"%s",
              is_older_name ? o->obsoletes : p->name,
              is_older_name || o->no_effect ? " deprecated=\"1\"" : "");
-    if (!is_older_name && o->obsoletes != NULL) {
+    if (!is_older_name && o->obsoletes != nullptr) {
         buf_addf(out, " obsoletes=\"%s\"", o->obsoletes);
     }
     buf_adds(out, ">\n      <getopt mixed=\"");
     add_forms(out, o);
     buf_addf(out, "\"/>\n      <content type=\"%s\"", type_name(p->type));
-    if (p->default_text != NULL) {
+    if (p->default_text != nullptr) {
         buf_addf(out, " default=\"%s\"", p->default_text);
     }
     buf_adds(out, "/>\n      <shortdesc lang=\"en\">");
@@ -62,14 +62,14 @@ fence_metadata_xml(struct buf *ret)
                   "<resource-agent name=\"" FENCE_NAME "\" shortdesc=\"" SHORTDESC "\">\n"
                   "  <longdesc>" LONGDESC "</longdesc>\n"
                   "  <vendor-url>https://aws.amazon.com/ec2/</vendor-url>\n  <parameters>\n");
-    for (const struct fence_option *o = fence_option_table(); o->param.name != NULL; o++) {
+    for (const struct fence_option *o = fence_option_table(); o->param.name != nullptr; o++) {
         add_parameter(ret, o, false);
-        if (o->obsoletes != NULL) {
+        if (o->obsoletes != nullptr) {
             add_parameter(ret, o, true);
         }
     }
     buf_adds(ret, "  </parameters>\n  <actions>\n");
-    for (size_t i = 0; fence_action_names[i] != NULL; i++) {
+    for (size_t i = 0; fence_action_names[i] != nullptr; i++) {
         /* automatic="0": a node that joins the cluster need not be switched on first. */
         buf_addf(ret, "    <action name=\"%s\"%s/>\n", fence_action_names[i],
                  i == FENCE_ON ? " automatic=\"0\"" : "");
@@ -82,14 +82,14 @@ fence_metadata_usage(struct buf *ret)
 {
     buf_adds(ret, "usage: " FENCE_NAME " [OPTION]...\n\n" SHORTDESC ".\nWithout arguments the "
                   "options are read from standard input, as lines NAME=VALUE.\n\n");
-    for (const struct fence_option *o = fence_option_table(); o->param.name != NULL; o++) {
+    for (const struct fence_option *o = fence_option_table(); o->param.name != nullptr; o++) {
         if (o->no_effect) {
             continue;
         }
         buf_adds(ret, "  ");
         add_forms(ret, o);
         buf_addf(ret, "\n      %s", o->param.longdesc.en);
-        if (o->param.default_text != NULL) {
+        if (o->param.default_text != nullptr) {
             buf_addf(ret, " Default: %s.", o->param.default_text);
         }
         buf_adds(ret, "\n");

@@ -24,8 +24,8 @@ make_query(const struct fence *f, const struct cib *c, const struct cluster_node
     const struct fence_options *o = f->options;
     bool has_other_device = false;
 
-    node_query_init(ret, node, NULL);
-    for (size_t i = 0; c->devices != NULL && c->devices[i] != NULL; i++) {
+    node_query_init(ret, node, nullptr);
+    for (size_t i = 0; c->devices != nullptr && c->devices[i] != nullptr; i++) {
         const struct xml_node *device = c->devices[i];
         char plug[AWS_ID_MAX];
 
@@ -48,7 +48,7 @@ show_stop(const struct fence *f, const struct node_query *q)
 {
     const struct ec2_listed_instance *i = q->instance;
 
-    if (i == NULL || i->state != EC2_INSTANCE_STOPPED) {
+    if (i == nullptr || i->state != EC2_INSTANCE_STOPPED) {
         return;
     }
     if (i->hibernates) {
@@ -64,7 +64,7 @@ look_at_nodes(struct fence *f, const struct cib *c, struct err *e)
     const char *plug = f->options->plug_id;
     OCF_FREE struct node_query *queries = NEW(struct node_query, f->nodes.n + 1);
     OCF_NODE_SEARCH struct node_search s = {.tag = f->options->tag, .own = &f->own};
-    struct err copy = {0};
+    struct err copy = {};
     size_t n = 0;
 
     for (size_t i = 0; i < f->nodes.n; i++) {
@@ -73,7 +73,7 @@ look_at_nodes(struct fence *f, const struct cib *c, struct err *e)
     TRY(fence_open_session(f, e));
     TRY(fence_prepare_search(f, e));
     s.session = f->session;
-    s.extra_id = plug == NULL && (n == 0 || f->session != f->own.session) ? NO_INSTANCE : plug;
+    s.extra_id = plug == nullptr && (n == 0 || f->session != f->own.session) ? NO_INSTANCE : plug;
     TRY(node_search_run(&s, queries, n, f->deadline, e));
     if (s.own_error.code < 0) {
         *e = s.own_error;
@@ -89,7 +89,7 @@ look_at_nodes(struct fence *f, const struct cib *c, struct err *e)
             show_stop(f, &queries[i]);
         }
     }
-    if (plug != NULL && ec2_find_instance(&s.found, plug) == NULL) {
+    if (plug != nullptr && ec2_find_instance(&s.found, plug) == nullptr) {
         return err_set(e, ERR_NOT_FOUND,
                        "%s does not exist in region %s of this account; check plug, region and "
                        "role_arn",
@@ -101,8 +101,8 @@ look_at_nodes(struct fence *f, const struct cib *c, struct err *e)
 int
 fence_monitor(struct fence *f, struct err *e)
 {
-    OCF_CLEANUP(cib_done) struct cib c = {0};
-    struct err no_cib = {0};
+    OCF_CLEANUP(cib_done) struct cib c = {};
+    struct err no_cib = {};
     int rc = 0;
 
     if (!f->options->by_pacemaker) {

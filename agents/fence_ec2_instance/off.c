@@ -9,8 +9,8 @@
 #include <stdio.h>
 
 /* How long to wait before resending StopInstances if the instance is still running. */
-#define STOP_AGAIN_MS 1000
-#define TURN_POLL_MS  200
+constexpr int STOP_AGAIN_MS = 1000;
+constexpr int TURN_POLL_MS = 200;
 
 /*
  * How long to wait before asking the operator, via crm_mon, to confirm that the node is down.
@@ -19,8 +19,8 @@
  * each change of a node attribute restarts Pacemaker's scheduler, which delays the recovery by a
  * second.
  */
-#define PATIENCE_TROUBLE_MS  30000
-#define PATIENCE_STOPPING_MS 120000
+constexpr int PATIENCE_TROUBLE_MS = 30000;
+constexpr int PATIENCE_STOPPING_MS = 120000;
 
 /* Tracks the StopInstances requests of one action. */
 struct stop {
@@ -156,7 +156,7 @@ request_stop(struct fence *f, struct stop *s, struct err *e)
     if (s->waits_for_turn && rc == 0) {
         return 0;
     }
-    s->error = rc < 0 && !is_in_other_state(e) ? *e : (struct err){0};
+    s->error = rc < 0 && !is_in_other_state(e) ? *e : (struct err){};
     if (rc == 0) {
         note_acceptance(f, s);
     }
@@ -175,7 +175,7 @@ is_really_stopped(struct fence *f, struct stop *s)
     enum ec2_instance_state before = EC2_INSTANCE_RUNNING;
     uint64_t now_ms = deadline_now_ms(f->deadline);
     bool is_first = s->trusted_ms == 0 && !s->has_tried_start;
-    struct err e = {0};
+    struct err e = {};
 
     if (s->trusted_ms == 0) {
         s->trusted_ms = now_ms + OCF_READ_LAG_MS;

@@ -6,14 +6,14 @@
  * Time limit for the start after a stop. The limit is short, because the cluster does not recover
  * the fenced node's resources until the agent has exited.
  */
-#define START_MS 10000
+constexpr int START_MS = 10000;
 
 /*
  * A start is not put off beyond this time after the action began, so that the action ends within
  * Pacemaker's default timeout of 60 s. With a token of 30 s, the boot then has to take 21 s.
  */
-#define MEMBER_MS      45000
-#define MEMBER_POLL_MS 200
+constexpr int MEMBER_MS = 45000;
+constexpr int MEMBER_POLL_MS = 200;
 
 int
 fence_send_start(struct fence *f, enum ec2_instance_state *ret_before, struct err *e)
@@ -25,8 +25,9 @@ fence_send_start(struct fence *f, enum ec2_instance_state *ret_before, struct er
                        f->target.id);
     }
     TRY(fence_open_session(f, e));
-    return ec2_start_instance(f->session, f->target.id, ret_before == NULL ? &unused : ret_before,
-                              fence_limit_request(f), e);
+    return ec2_start_instance(f->session, f->target.id,
+                              ret_before == nullptr ? &unused : ret_before, fence_limit_request(f),
+                              e);
 }
 
 /* The request of a Spot Instance follows the state of the instance with a delay of minutes. */
@@ -77,7 +78,7 @@ fence_start_after_stop(struct fence *f, struct err *e)
     }
     /* Set a new deadline, because the stop may have used up the action's time. */
     f->deadline = deadline_in(f->deadline.ops, f->deadline.arg, START_MS, f->deadline.cancel_fd);
-    for (uint64_t retries = f->options->retry_on; fence_send_start(f, NULL, e) < 0; retries--) {
+    for (uint64_t retries = f->options->retry_on; fence_send_start(f, nullptr, e) < 0; retries--) {
         if (retries == 0 || is_spot_request_behind(e) ||
             deadline_sleep(f->deadline, FENCE_PAUSE_AFTER_ERROR_MS) < 0) {
             return e->code;
@@ -104,7 +105,7 @@ fence_start_and_wait(struct fence *f, struct err *e)
                            f->target.label, ec2_instance_state_name(state));
         }
         if (rc == 0 && state == EC2_INSTANCE_STOPPED) {
-            rc = fence_send_start(f, NULL, e);
+            rc = fence_send_start(f, nullptr, e);
             if (rc == 0) {
                 (void)!deadline_sleep(f->deadline, f->options->power_wait_ms);
             } else if (!fence_may_start_later(e) && ++n_refused > f->options->retry_on) {

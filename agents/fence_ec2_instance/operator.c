@@ -29,14 +29,14 @@
 #define FIRST "first attempt to fence "
 
 /* Any attempt to fence a node within ATTEMPTS_MS of the first one is treated as a retry. */
-#define ATTEMPTS_MS  600000
-#define ASK_EVERY_MS 2000
+constexpr int ATTEMPTS_MS = 600000;
+constexpr int ASK_EVERY_MS = 2000;
 /*
  * An operator's confirmation is accepted even if it came up to this many seconds before the action
  * began. The operator may have confirmed during the fencing delay, or during a failed run of the
  * agent, which Pacemaker then repeats.
  */
-#define BEFORE_S 60
+constexpr int BEFORE_S = 60;
 
 /* The name of an attribute, or of an entry in the state directory. */
 struct name {
@@ -98,7 +98,7 @@ operator_begin_attempt(struct fence *f)
 void
 operator_ask_to_confirm(struct fence *f, const char *problem, uint64_t patience_ms)
 {
-    const char *node = f->options->nodename == NULL ? "NODE" : f->options->nodename;
+    const char *node = f->options->nodename == nullptr ? "NODE" : f->options->nodename;
     const struct name request = name_of(REQUEST, node);
     char value[NODE_ATTRIBUTE_MAX];
 
@@ -126,7 +126,7 @@ operator_end_attempts(struct fence *f)
     }
     forget_time(f, name_of(FIRST, f->target.node.name).text);
     if (time_since(f, request.text, &ago_ms)) {
-        node_attribute_try(request.text, NULL, fence_cluster_deadline(f));
+        node_attribute_try(request.text, nullptr, fence_cluster_deadline(f));
         forget_time(f, request.text);
     }
 }
@@ -137,16 +137,16 @@ last_confirmed_s(const char *node, struct deadline d)
 {
     /* Without --verbose, only the last action of each kind is shown. */
     const char *const argv[] = {"stonith_admin", "--history",       node,
-                                "--verbose",     "--output-as=xml", NULL};
-    OCF_XML struct xml_document *x = NULL;
-    OCF_FREE const struct xml_node **events = NULL;
+                                "--verbose",     "--output-as=xml", nullptr};
+    OCF_XML struct xml_document *x = nullptr;
+    OCF_FREE const struct xml_node **events = nullptr;
     int64_t last_s = 0;
 
-    if (cib_ask_xml(argv, d, &x, NULL) < 0) {
+    if (cib_ask_xml(argv, d, &x, nullptr) < 0) {
         return 0;
     }
-    events = xml_select_all(xml_root(x, NULL), "list/*[@delegate='a human']");
-    for (size_t i = 0; events[i] != NULL; i++) {
+    events = xml_select_all(xml_root(x, nullptr), "list/*[@delegate='a human']");
+    for (size_t i = 0; events[i] != nullptr; i++) {
         last_s =
             MAX(last_s, (int64_t)(cib_time_ms(cib_attribute(events[i], "completed")) / MS_PER_S));
     }
@@ -224,7 +224,7 @@ delete_if(const struct xml_node *status, const char *prefix, const char *conditi
                        "[substring-after(@name, '%s') = //node_state[%s]/@uname]",
                        prefix, prefix, condition);
 
-    for (size_t i = 0; pairs[i] != NULL; i++) {
+    for (size_t i = 0; pairs[i] != nullptr; i++) {
         const struct xml_node *owner = xml_select(pairs[i], "ancestor::node_state");
 
         node_attribute_delete(cib_attribute(owner, "uname"), cib_attribute(pairs[i], "name"), d);
@@ -234,9 +234,9 @@ delete_if(const struct xml_node *status, const char *prefix, const char *conditi
 void
 operator_tidy(struct deadline d)
 {
-    static const char *const argv[] = {"cibadmin", "--query", "--scope=status", NULL};
-    OCF_XML struct xml_document *x = NULL;
-    struct err e = {0};
+    static const char *const argv[] = {"cibadmin", "--query", "--scope=status", nullptr};
+    OCF_XML struct xml_document *x = nullptr;
+    struct err e = {};
 
     if (cib_ask_xml(argv, d, &x, &e) < 0) {
         log_info("the state of the cluster is not known: %s", e.text);

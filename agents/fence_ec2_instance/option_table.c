@@ -14,7 +14,7 @@ const char *const fence_action_names[] = {
     [FENCE_VALIDATE] = "validate-all",
     [FENCE_METADATA] = "metadata",
     "manpage",
-    NULL,
+    nullptr,
 };
 
 /*
@@ -177,7 +177,7 @@ static const char *const shared[] = {"profile",      "credentials_file", "extern
                                      "endpoint_url", "metadata_url",     "proxy",
                                      "ca_file",      "record_dir",       "api_timeout"};
 
-_Static_assert(ARRAY_LEN(rows) + ARRAY_LEN(shared) <= FENCE_OPTIONS_MAX, "too many options");
+static_assert(ARRAY_LEN(rows) + ARRAY_LEN(shared) <= FENCE_OPTIONS_MAX, "too many options");
 
 const struct fence_option *
 fence_option_table(void)
@@ -185,11 +185,11 @@ fence_option_table(void)
     static struct fence_option all[FENCE_OPTIONS_MAX + 1];
     struct fence_option *next = all + ARRAY_LEN(rows);
 
-    if (all[0].param.name != NULL) {
+    if (all[0].param.name != nullptr) {
         return all;
     }
     memcpy(all, rows, sizeof(rows));
-    for (const struct param *p = aws_params_rows; p->name != NULL; p++) {
+    for (const struct param *p = aws_params_rows; p->name != nullptr; p++) {
         for (size_t i = 0; i < ARRAY_LEN(shared); i++) {
             if (strcmp(p->name, shared[i]) == 0) {
                 next->param = *p;

@@ -85,7 +85,7 @@ void fence_options_done(struct fence_options *o);
 
 /* --- the definitions of the options, for the parser, the metadata and the usage text ---------- */
 
-#define FENCE_OPTIONS_MAX 64
+constexpr int FENCE_OPTIONS_MAX = 64;
 
 struct fence_option {
     struct param param;

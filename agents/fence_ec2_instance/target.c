@@ -9,7 +9,7 @@
 #include <stdio.h>
 
 /* EC2's answer about this node allows a stop for so long. */
-#define OWN_STATE_MS 1000
+constexpr int OWN_STATE_MS = 1000;
 
 #define NO_OWN_STATE "cannot check this node's own instance"
 
@@ -19,7 +19,7 @@ static int
 identify_own(struct fence *f, struct err *e)
 {
     (void)fence_limit_request(f);
-    return f->own.session != NULL
+    return f->own.session != nullptr
                ? 0
                : own_instance_identify(&f->client, &f->nodes, f->request, &f->own, e);
 }
@@ -96,7 +96,7 @@ take_instance(struct fence *f, const struct node_search *s, const struct node_qu
         fence_print(f, LOG_WARNING,
                     "%s is the instance of %s, not %s: correct pcmk_host_map or plug", id,
                     t->node.name, q->mapped);
-    } else if (s->tag != NULL) {
+    } else if (s->tag != nullptr) {
         fence_print(f, LOG_WARNING, "%s is the instance of %s, but lacks the tag %s=%s", id,
                     t->node.name, s->tag, t->node.name);
     }
@@ -111,7 +111,7 @@ search_target(struct fence *f, struct err *ret_own_error, struct err *e)
                                             .tag = o->tag,
                                             .own = &f->own,
                                             .page_ms = f->options->aws.client.api_timeout_ms};
-    struct err copy = {0};
+    struct err copy = {};
     int rc = 0;
 
     node_query_init(&q, &f->target.node, o->plug_id);
@@ -126,7 +126,7 @@ search_target(struct fence *f, struct err *ret_own_error, struct err *e)
         e->code = -ERR_PARAM; /* as for every other refusal, which only an operator can settle */
         return e->code;
     }
-    if (q.instance == NULL) {
+    if (q.instance == nullptr) {
         return node_search_explain(&s, &q, e);
     }
     take_instance(f, &s, &q);
@@ -138,10 +138,10 @@ fence_find_target(struct fence *f, struct err *e)
 {
     struct fence_target *t = &f->target;
     const char *plug = f->options->plug_id;
-    struct err own_error = {0};
+    struct err own_error = {};
     int rc = 0;
 
-    if (!t->is_found && plug != NULL && (t->node.name[0] == '\0' || f->nodes.n == 0)) {
+    if (!t->is_found && plug != nullptr && (t->node.name[0] == '\0' || f->nodes.n == 0)) {
         (void)snprintf(t->id, sizeof(t->id), "%s", plug);
         t->is_found = true;
     }
@@ -188,7 +188,7 @@ fence_read_state(struct fence *f, struct err *e)
     struct fence_target *t = &f->target;
     const char *id = t->id;
     const struct ec2_instance_query query = {.filter = EC2_FILTER_ID, .values = &id, .n_values = 1};
-    OCF_EC2_INSTANCES struct ec2_instance_list list = {0};
+    OCF_EC2_INSTANCES struct ec2_instance_list list = {};
 
     if (t->id[0] == '\0' && fence_find_target(f, e) < 0 && t->id[0] == '\0') {
         return e->code;

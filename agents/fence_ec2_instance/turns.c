@@ -15,27 +15,27 @@
 
 #include "cluster/fence_devices.h"
 
-#define TURN_S  3
-#define GAP_S   5 /* the time that a stop has to take effect; the manual's fencing delay */
-#define ROUND_S (2 * (TURN_S + GAP_S))
+constexpr int TURN_S = 3;
+constexpr int GAP_S = 5; /* the time that a stop has to take effect; the manual's fencing delay */
+constexpr int ROUND_S = 2 * (TURN_S + GAP_S);
 
 /* Whether both sides of a split fence. If the cluster does not answer, assume that they do. */
 static void
 read_settings(struct fence *f)
 {
     static const char *const argv[] = {"corosync-cmapctl", "quorum.two_node",
-                                       "runtime.votequorum.two_node", NULL};
+                                       "runtime.votequorum.two_node", nullptr};
     OCF_BUF struct buf cmap = BUF_INIT(CIB_OUTPUT_MAX);
-    OCF_CLEANUP(cib_done) struct cib c = {0};
+    OCF_CLEANUP(cib_done) struct cib c = {};
     struct turns *t = &f->turns;
-    struct err e = {0};
+    struct err e = {};
 
     *t = (struct turns){.are_known = true, .are_needed = true};
     if (cib_read(fence_cluster_deadline(f), &c, &e) == 0) {
         t->delay_ms = fence_devices_delay_ms(&c);
         t->are_needed = strcmp(cib_property(&c, "no-quorum-policy", ""), "ignore") == 0 ||
                         cib_ask(argv, fence_cluster_deadline(f), &cmap, &e) < 0 ||
-                        strstr(buf_str(&cmap), "= 1") != NULL;
+                        strstr(buf_str(&cmap), "= 1") != nullptr;
     }
     if (t->are_needed) {
         fence_print(f, LOG_NOTICE,
@@ -59,7 +59,7 @@ fence_has_turn(struct fence *f)
     const struct cluster_node *own = f->own.node;
     const struct cluster_node *other = &f->target.node;
 
-    if (!fence_is_for_cluster(f) || f->options->skip_race_check || own == NULL ||
+    if (!fence_is_for_cluster(f) || f->options->skip_race_check || own == nullptr ||
         other->corosync_id == 0 || other->corosync_id == own->corosync_id ||
         fence_took_ms(f) < TURN_S * MS_PER_S) {
         return true;

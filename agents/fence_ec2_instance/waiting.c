@@ -4,7 +4,7 @@
 
 #include <sys/param.h>
 
-#define REPORT_AGAIN_MS 30000
+constexpr int REPORT_AGAIN_MS = 30000;
 
 /*
  * The interval between two DescribeInstances calls is a tenth of the time that the action has taken
@@ -14,11 +14,11 @@
  * same time when an Availability Zone fails. Source: EC2 Developer Guide, "Request throttling for
  * the Amazon EC2 API".
  */
-#define POLL_MIN_MS 200
-#define POLL_MAX_MS 3000
+constexpr int POLL_MIN_MS = 200;
+constexpr int POLL_MAX_MS = 3000;
 
 /* A read that times out with less time than this says nothing about the health of the API. */
-#define FAIR_READ_MS 2000
+constexpr int FAIR_READ_MS = 2000;
 
 static int
 fail_at_deadline(const struct fence *f, struct err *e)

@@ -9,12 +9,12 @@
 
 #include <sys/param.h>
 
-#define KILL_MS 2000 /* time for killing a check that hangs */
+constexpr int KILL_MS = 2000; /* time for killing a check that hangs */
 
 /* The parameters of a service whose stop was given changed checks, and the time of that stop. */
 #define LAST_KEY    "last-parameters"
 #define STOPPED_KEY "last-stop"
-#define RESTART_MS  300000 /* a later start is not the second half of a restart */
+constexpr int RESTART_MS = 300000; /* a later start is not the second half of a restart */
 
 static int
 run_command(const struct ocf_ctx *ctx, struct deadline d, struct err *e)
@@ -36,19 +36,19 @@ run_all(const struct ocf_ctx *ctx, struct deadline d, bool *ret_has_port, struct
     const struct params *p = ctx->params;
     struct local_server server;
 
-    if (p->check_port == NULL && p->check_url == NULL && p->check == NULL) {
+    if (p->check_port == nullptr && p->check_url == nullptr && p->check == nullptr) {
         return err_of(e, -ERR_PARAM); /* a probe and a stop also run with wrong parameters */
     }
-    if (p->check_port != NULL) {
+    if (p->check_port != nullptr) {
         TRY(local_server_of_port(p->check_port, &server, e));
         TRY(local_server_ask(&server, d, e));
         *ret_has_port = true;
     }
-    if (p->check_url != NULL) {
+    if (p->check_url != nullptr) {
         TRY(local_server_of_url(p->check_url, &server, e));
         TRY(local_server_ask(&server, d, e));
     }
-    return p->check == NULL ? 0 : run_command(ctx, d, e);
+    return p->check == nullptr ? 0 : run_command(ctx, d, e);
 }
 
 void
@@ -58,7 +58,7 @@ checks_run(const struct ocf_ctx *ctx, struct deadline d, struct checks_result *r
     uint64_t left_ms = deadline_left_ms(d);
     uint64_t limit_ms = MIN(p->check_timeout_ms, left_ms - MIN(KILL_MS, left_ms / 4));
 
-    *ret = (struct checks_result){0};
+    *ret = (struct checks_result){};
     if (run_all(ctx, deadline_cap(d, limit_ms), &ret->is_running, &ret->why) == 0) {
         ret->is_running = true;
     }
@@ -79,7 +79,7 @@ is_check(const struct param *p)
 bool
 checks_are_changed(const struct ocf_ctx *ctx)
 {
-    return ocf_changed_param(ctx, is_check) != NULL;
+    return ocf_changed_param(ctx, is_check) != nullptr;
 }
 
 static void
@@ -102,7 +102,7 @@ checks_try_changed(const struct ocf_ctx *ctx, struct err *e)
     struct checks_result r;
 
     if (ctx->operation == OCF_OP_START || ctx->operation == OCF_OP_VALIDATE ||
-        ocf_changed_param(ctx, is_about_checks) == NULL) {
+        ocf_changed_param(ctx, is_about_checks) == nullptr) {
         return 0;
     }
     if (ctx->operation == OCF_OP_STOP) {
@@ -113,7 +113,7 @@ checks_try_changed(const struct ocf_ctx *ctx, struct err *e)
     if (r.why.code == 0) {
         return 0;
     }
-    if (ctx->faults != NULL) {
+    if (ctx->faults != nullptr) {
         FINDING(ctx->faults, "new-check-fails", "error", r.why.text, "shared", "1");
     }
     (void)err_set(e, ERR_PARAM, "%s", r.why.text);

@@ -16,9 +16,9 @@
 #include <sys/mman.h>
 #include <sys/wait.h>
 
-#define POLL_MS       10
-#define VARIABLES_MAX 16
-#define SYSTEM_PATH   "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+constexpr int POLL_MS = 10;
+constexpr int VARIABLES_MAX = 16;
+#define SYSTEM_PATH "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 struct environment {
     char *variables[VARIABLES_MAX]; /* NULL-terminated */
@@ -28,7 +28,7 @@ struct environment {
 int
 command_check_user(const char *user, struct err *e)
 {
-    if (getpwnam(user) == NULL) {
+    if (getpwnam(user) == nullptr) {
         return err_set(e, ERR_PARAM_LOCAL, "user=\"%s\": allowed is a user of this node", user);
     }
     return 0;
@@ -37,7 +37,7 @@ command_check_user(const char *user, struct err *e)
 static void
 add_variable(struct environment *env, const char *name, const char *value)
 {
-    if (value != NULL && asprintf(&env->variables[env->n++], "%s=%s", name, value) < 0) {
+    if (value != nullptr && asprintf(&env->variables[env->n++], "%s=%s", name, value) < 0) {
         no_memory();
     }
 }
@@ -48,7 +48,7 @@ environment_init(struct environment *env, const struct command *c)
 {
     env->variables[env->n++] = processes_mark(c->resource, c->name);
     add_variable(env, KEEPER_COMMAND, c->line);
-    add_variable(env, KEEPER_SYSLOG, c->is_logged ? c->resource : NULL);
+    add_variable(env, KEEPER_SYSLOG, c->is_logged ? c->resource : nullptr);
     add_variable(env, "OCF_RESOURCE_INSTANCE", c->resource);
     add_variable(env, "PATH", SYSTEM_PATH);
     add_variable(env, "USER", c->user);
@@ -69,17 +69,17 @@ static int
 spawn_keeper(struct command *c, pid_t *ret)
 {
     static char name[] = KEEPER_NAME;
-    char *const argv[] = {name, NULL};
-    OCF_CLEANUP(environment_done) struct environment env = {0};
+    char *const argv[] = {name, nullptr};
+    OCF_CLEANUP(environment_done) struct environment env = {};
     OCF_CLOSE int report_fd = memfd_create("report", MFD_CLOEXEC);
     posix_spawn_file_actions_t files;
-    void *report = NULL;
+    void *report = nullptr;
     int error = 0;
 
     if (report_fd < 0 || ftruncate(report_fd, sizeof(*c->report)) < 0) {
         return errno;
     }
-    report = mmap(NULL, sizeof(*c->report), PROT_READ, MAP_SHARED, report_fd, 0);
+    report = mmap(nullptr, sizeof(*c->report), PROT_READ, MAP_SHARED, report_fd, 0);
     if (report == MAP_FAILED) {
         return errno;
     }
@@ -92,7 +92,7 @@ spawn_keeper(struct command *c, pid_t *ret)
         no_memory();
     }
     /* An upgrade may have replaced the program's file. */
-    error = posix_spawn(ret, "/proc/self/exe", &files, NULL, argv, env.variables);
+    error = posix_spawn(ret, "/proc/self/exe", &files, nullptr, argv, env.variables);
     (void)posix_spawn_file_actions_destroy(&files);
     return error;
 }
@@ -101,7 +101,7 @@ spawn_keeper(struct command *c, pid_t *ret)
 static int
 wait_for_end(const struct command *c, pid_t keeper, struct deadline d)
 {
-    while (!c->report->has_ended && waitpid(keeper, NULL, WNOHANG) == 0) {
+    while (!c->report->has_ended && waitpid(keeper, nullptr, WNOHANG) == 0) {
         TRY(deadline_sleep(d, POLL_MS));
     }
     return c->report->has_ended ? 0 : -ERR_SYSTEM;
@@ -113,7 +113,7 @@ command_add_last_line(const struct command *c, struct err *e)
     const struct err cause = *e;
     char line[KEEPER_LINE_MAX] = "";
 
-    if (c->report != NULL && c->report->last_line[0] != '\0') {
+    if (c->report != nullptr && c->report->last_line[0] != '\0') {
         memcpy(line, c->report->last_line, sizeof(line) - 1);
         (void)err_set(e, (enum err_code) - cause.code, "%s: %s", cause.text, text_trim(line));
     }
@@ -127,7 +127,7 @@ command_run(struct command *c, struct deadline d, struct err *e)
 
     TRY(command_check_user(c->user, e));
     rc = spawn_keeper(c, &keeper);
-    if (rc != 0 || c->report == NULL) {
+    if (rc != 0 || c->report == nullptr) {
         return err_set(e, ERR_SYSTEM, "cannot run the %s command: %s", c->name, strerror(rc));
     }
     rc = wait_for_end(c, keeper, d);
@@ -155,9 +155,9 @@ void
 command_kill(const struct command *c, struct deadline d)
 {
     OCF_FREE char *mark = processes_mark(c->resource, c->name);
-    struct err e = {0};
+    struct err e = {};
 
-    if (c->report != NULL && (!c->report->has_ended || c->report->has_left_processes) &&
+    if (c->report != nullptr && (!c->report->has_ended || c->report->has_left_processes) &&
         processes_end(mark, SIGKILL, d, &e) < 0) {
         log_warning("%s command: %s", c->name, e.text);
     }
@@ -166,7 +166,7 @@ command_kill(const struct command *c, struct deadline d)
 void
 command_done(struct command *c)
 {
-    if (c->report != NULL) {
+    if (c->report != nullptr) {
         (void)munmap(OCF_STEAL(c->report), sizeof(*c->report));
     }
 }

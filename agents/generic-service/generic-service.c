@@ -14,10 +14,10 @@
 #include <sys/param.h>
 
 /* While a start waits for the checks, the pause between them doubles. */
-#define PAUSE_FIRST_MS 100
-#define PAUSE_MAX_MS   1000
+constexpr int PAUSE_FIRST_MS = 100;
+constexpr int PAUSE_MAX_MS = 1000;
 
-#define TRIAL_MS 4000
+constexpr int TRIAL_MS = 4000;
 
 /* --- monitor ---------------------------------------------------------------------------------- */
 
@@ -35,10 +35,10 @@ state_of_started(const struct checks_result *r)
 static bool
 look(const struct ocf_ctx *ctx, const struct unit *u, struct life *ret)
 {
-    struct err e = {0};
+    struct err e = {};
 
     life_load(ctx, ret);
-    if (life_look(ctx, u == NULL ? NULL : u->cgroup, ret, &e) < 0) {
+    if (life_look(ctx, u == nullptr ? nullptr : u->cgroup, ret, &e) < 0) {
         ocf_warn(ctx, "processes of the service unknown", &e);
     }
     return e.code == 0;
@@ -48,15 +48,15 @@ look(const struct ocf_ctx *ctx, const struct unit *u, struct life *ret)
 static void
 record_working(const struct ocf_ctx *ctx, const struct unit *u, struct life *l)
 {
-    struct err e = {0};
+    struct err e = {};
 
     life_confirm(l);
     l->trial = checks_are_changed(ctx) ? TRIAL_UNKNOWN : l->trial;
     /* A daemon that cannot get its port may end between the query of systemd and the look. */
-    l->had_own = l->had_own || (u != NULL && u->has_main_process);
+    l->had_own = l->had_own || (u != nullptr && u->has_main_process);
     life_save(ctx, l);
     (void)!active_marker_set(ctx, &e);
-    if (u != NULL && unit_order(u, ctx->deadline, &e) < 0) {
+    if (u != nullptr && unit_order(u, ctx->deadline, &e) < 0) {
         ocf_warn(ctx, "a shutdown may stop the unit too early", &e);
     }
     if (ctx->operation == OCF_OP_MONITOR) {
@@ -68,7 +68,7 @@ record_working(const struct ocf_ctx *ctx, const struct unit *u, struct life *l)
 static void
 check_and_record(const struct ocf_ctx *ctx, const struct unit *u, struct checks_result *ret)
 {
-    OCF_LIFE struct life l = {0};
+    OCF_LIFE struct life l = {};
     bool may_record = (ctx->operation == OCF_OP_START || ctx->operation == OCF_OP_RELOAD ||
                        ocf_is_active_monitor(ctx)) &&
                       look(ctx, u, &l);
@@ -85,21 +85,21 @@ check_and_record(const struct ocf_ctx *ctx, const struct unit *u, struct checks_
 static bool
 shows_sick_service(const struct ocf_ctx *ctx, const struct checks_result *r)
 {
-    OCF_LIFE struct life l = {0};
+    OCF_LIFE struct life l = {};
 
     return (r->is_running || r->why.code == -ERR_DEADLINE) &&
-           !(look(ctx, NULL, &l) && life_has_only_others(&l));
+           !(look(ctx, nullptr, &l) && life_has_only_others(&l));
 }
 
 /* Whether the service has outlived its unit. A listener that is new must pass the checks. */
 static bool
 has_left_unit(const struct ocf_ctx *ctx, const struct unit *u)
 {
-    OCF_LIFE struct life before = {0};
-    OCF_LIFE struct life l = {0};
+    OCF_LIFE struct life before = {};
+    OCF_LIFE struct life l = {};
     struct checks_result r;
 
-    if (!look(ctx, u, &l) || l.phase == LIFE_STOPPED || life_holder(&l) == NULL) {
+    if (!look(ctx, u, &l) || l.phase == LIFE_STOPPED || life_holder(&l) == nullptr) {
         return false;
     }
     life_load(ctx, &before);
@@ -124,7 +124,7 @@ probe_commands(const struct ocf_ctx *ctx, struct ocf_probe *ret)
     bool was_started = active_marker_state(ctx, &ret->why) == OCF_ACTIVE;
     struct checks_result r;
 
-    check_and_record(ctx, NULL, &r);
+    check_and_record(ctx, nullptr, &r);
     ret->why = r.why;
     if (was_started || r.why.code == 0 || shows_sick_service(ctx, &r)) {
         ret->local = OCF_ACTIVE;
@@ -172,7 +172,7 @@ probe(struct ocf_ctx *ctx, struct ocf_probe *ret)
 
     if (p->has_started) {
         ret->local = ret->state = OCF_ACTIVE;
-    } else if (p->unit != NULL) {
+    } else if (p->unit != nullptr) {
         probe_unit(ctx, ret);
     } else {
         probe_commands(ctx, ret);
@@ -186,15 +186,15 @@ static int
 wait_for_checks(const struct ocf_ctx *ctx, struct unit *u, const struct command *start,
                 struct err *e)
 {
-    OCF_LIFE struct life l = {0};
-    struct checks_result r = {0};
-    struct err why = {0};
+    OCF_LIFE struct life l = {};
+    struct checks_result r = {};
+    struct err why = {};
     int rc = 0;
 
     for (uint64_t pause_ms = PAUSE_FIRST_MS; rc == 0; pause_ms = MIN(2 * pause_ms, PAUSE_MAX_MS)) {
-        bool has_lost_daemon = start != NULL && start->report->has_lost_daemon;
+        bool has_lost_daemon = start != nullptr && start->report->has_lost_daemon;
 
-        if (u != NULL && unit_state(u, ctx->deadline, e) == UNIT_STOPPED) {
+        if (u != nullptr && unit_state(u, ctx->deadline, e) == UNIT_STOPPED) {
             return e->code;
         }
         checks_run(ctx, ctx->deadline, &r);
@@ -231,7 +231,7 @@ start_by_command(const struct ocf_ctx *ctx, struct err *e)
         return err_advise(e, "run daemons with &");
     }
     TRY(rc);
-    rc = wait_for_checks(ctx, NULL, &start, e);
+    rc = wait_for_checks(ctx, nullptr, &start, e);
     if (rc == -ERR_SERVICE || rc == -ERR_DEADLINE) {
         command_add_last_line(&start, e); /* a daemon may have said why it gave up */
     }
@@ -242,11 +242,11 @@ start_by_command(const struct ocf_ctx *ctx, struct err *e)
 static void
 begin_unit(const struct ocf_ctx *ctx, struct unit *u)
 {
-    struct checks_result r = {0};
+    struct checks_result r = {};
 
     /* After a stop by hand and a probe, Pacemaker runs no stop. */
     if (unit_state(u, ctx->deadline, &r.why) == UNIT_STOPPED && !has_left_unit(ctx, u)) {
-        life_end(ctx, &(struct life){0});
+        life_end(ctx, &(struct life){});
     }
     checks_run(ctx, deadline_cap(ctx->deadline, TRIAL_MS), &r);
     if (r.why.code == 0) {
@@ -263,24 +263,23 @@ start_service(const struct ocf_ctx *ctx, struct err *e)
     const struct params *p = ctx->params;
     struct unit u = {.name = p->unit, .kill_leftovers = p->kill_leftovers};
 
-    if (p->unit != NULL) {
+    if (p->unit != nullptr) {
         begin_unit(ctx, &u);
     }
     life_begin(ctx, TRIAL_UNKNOWN);
     TRY(active_marker_set(ctx, e));
-    if (p->unit == NULL) {
+    if (p->unit == nullptr) {
         return start_by_command(ctx, e);
     }
     TRY(unit_start(&u, ctx->deadline, e));
-    return wait_for_checks(ctx, &u, NULL, e);
+    return wait_for_checks(ctx, &u, nullptr, e);
 }
 
 static enum ocf_acquired
-acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
+acquire(struct ocf_ctx *ctx, bool, struct err *e)
 {
     struct params *p = ctx->params;
 
-    (void)rewrite;
     /* A reload whose new checks fail must not start the running service a second time. */
     p->has_started = (ctx->operation == OCF_OP_START
                           ? start_service(ctx, e)
@@ -315,7 +314,7 @@ main(int argc, char **argv)
         {.name = "reload-agent", .timeout_s = 60},
         {.name = "validate-all", .timeout_s = 30},
         {.name = "meta-data", .timeout_s = 5},
-        {0},
+        {},
     };
     static const struct ocf_agent agent = {
         .metadata = {.name = "generic-service",

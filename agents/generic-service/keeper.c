@@ -17,9 +17,10 @@
 #include <sys/wait.h>
 #include <syslog.h>
 
-#define CANNOT_RUN      126  /* the exit code of a shell for a command that it cannot execute */
-#define SYSLOG_LINE_MAX 2048 /* a longer line is split */
-#define READS_MAX       16   /* enough to empty a pipe; a daemon that never pauses cannot hold us */
+constexpr int CANNOT_RUN = 126; /* the exit code of a shell for a command that it cannot execute */
+constexpr int SYSLOG_LINE_MAX = 2048; /* a longer line is split */
+/* Enough to empty a pipe; a daemon that never pauses cannot hold us. */
+constexpr int READS_MAX = 16;
 
 struct output {
     int fd;
@@ -34,9 +35,9 @@ struct output {
 static bool
 become_user(const char *name)
 {
-    const struct passwd *user = name == NULL ? NULL : getpwnam(name);
+    const struct passwd *user = name == nullptr ? nullptr : getpwnam(name);
 
-    if (user == NULL || setenv("HOME", user->pw_dir, 1) < 0 ||
+    if (user == nullptr || setenv("HOME", user->pw_dir, 1) < 0 ||
         setenv("SHELL", user->pw_shell, 1) < 0) {
         return false;
     }
@@ -45,7 +46,7 @@ become_user(const char *name)
 }
 
 /* Turn the forked child into the shell. */
-static _Noreturn void
+[[noreturn]] static void
 exec_command(int output_fd)
 {
     int null_fd = open("/dev/null", O_RDONLY | O_CLOEXEC);
@@ -55,14 +56,14 @@ exec_command(int output_fd)
         (void)signal(number, SIG_DFL);
     }
     (void)sigemptyset(&none);
-    (void)sigprocmask(SIG_SETMASK, &none, NULL);
+    (void)sigprocmask(SIG_SETMASK, &none, nullptr);
     (void)umask(S_IWGRP | S_IWOTH);
     (void)unsetenv(KEEPER_SYSLOG);
     if (null_fd >= 0 && dup2(null_fd, STDIN_FILENO) >= 0 && dup2(output_fd, STDOUT_FILENO) >= 0 &&
         dup2(output_fd, STDERR_FILENO) >= 0 && setsid() >= 0 && become_user(getenv("USER"))) {
         /* With the command as an argument, `pgrep -f NAME` would find its own shell. */
         (void)execl("/bin/sh", "sh", "-c", "eval \"unset " KEEPER_COMMAND "; $" KEEPER_COMMAND "\"",
-                    NULL);
+                    nullptr);
     }
     (void)dprintf(output_fd, "cannot run the shell: %s\n", strerror(errno));
     _exit(CANNOT_RUN);
@@ -74,7 +75,7 @@ exec_command(int output_fd)
 static bool
 report_line(struct output *o)
 {
-    const char *text = NULL;
+    const char *text = nullptr;
 
     o->line[o->len] = '\0';
     text = o->line + strspn(o->line, " \t");
@@ -172,7 +173,7 @@ int
 keeper_main(void)
 {
     const char *tag = getenv(KEEPER_SYSLOG);
-    struct output o = {.is_logged = tag != NULL};
+    struct output o = {.is_logged = tag != nullptr};
     OCF_CLOSE int signal_fd = -1;
     int pipe_fds[2] = {-1, -1};
     sigset_t all;
@@ -180,13 +181,14 @@ keeper_main(void)
 
     /* Only SIGKILL ends a keeper early. Its own session keeps it out of the agent's timeout. */
     (void)sigfillset(&all);
-    (void)sigprocmask(SIG_SETMASK, &all, NULL);
+    (void)sigprocmask(SIG_SETMASK, &all, nullptr);
     (void)signal(SIGCHLD, SIG_DFL);
     (void)setsid();
     (void)prctl(PR_SET_NAME, KEEPER_NAME);
     (void)syscall(SYS_close_range, STDERR_FILENO + 1U, ~0U, 0);
     signal_fd = signalfd(-1, &all, SFD_CLOEXEC | SFD_NONBLOCK);
-    o.report = mmap(NULL, sizeof(*o.report), PROT_READ | PROT_WRITE, MAP_SHARED, STDIN_FILENO, 0);
+    o.report =
+        mmap(nullptr, sizeof(*o.report), PROT_READ | PROT_WRITE, MAP_SHARED, STDIN_FILENO, 0);
     /* The mode of the pipe lets a script of another user open /dev/stderr. */
     if (signal_fd < 0 || o.report == MAP_FAILED || chdir("/") < 0 ||
         prctl(PR_SET_CHILD_SUBREAPER, 1) < 0 || pipe2(pipe_fds, O_CLOEXEC) < 0 ||

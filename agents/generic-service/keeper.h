@@ -23,7 +23,7 @@
 #define KEEPER_COMMAND "OCF_AWS_COMMAND"    /* the shell command line */
 #define KEEPER_SYSLOG  "OCF_AWS_SYSLOG_TAG" /* if set, the output goes to syslog with this tag */
 
-#define KEEPER_LINE_MAX 256
+constexpr int KEEPER_LINE_MAX = 256;
 
 /* The keeper's stdin is a file with this content, which the agent and the keeper both map. */
 struct keeper_report {

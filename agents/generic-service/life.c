@@ -11,8 +11,8 @@
  * The entry has lines of four numbers: "PHASE FLAGS START-TICKS SOCKETS", and then
  * "ROLE PORT PID START-TICKS" for each known process. It survives an upgrade.
  */
-#define KEY       "life"
-#define N_NUMBERS 4
+#define KEY "life"
+constexpr int N_NUMBERS = 4;
 
 /* FLAGS also has the bits of enum life_trial. */
 enum {
@@ -62,7 +62,7 @@ life_load(const struct ocf_ctx *ctx, struct life *ret)
 {
     OCF_BUF struct buf text = BUF_INIT(CACHE_ENTRY_MAX);
     const char *rest = ocf_entry_get(ctx, KEY, &text) ? buf_str(&text) : "";
-    uint64_t n[N_NUMBERS] = {0};
+    uint64_t n[N_NUMBERS] = {};
 
     *ret = (struct life){.was_open = true};
     if (read_line(&rest, n) && n[0] != LIFE_STOPPED) {
@@ -77,7 +77,7 @@ life_load(const struct ocf_ctx *ctx, struct life *ret)
                              .was_open = (n[1] & WAS_OPEN) != 0,
                              .start_ticks = n[2],
                              .sockets = n[3]};
-    } else if (active_marker_state(ctx, &(struct err){0}) == OCF_ACTIVE) {
+    } else if (active_marker_state(ctx, &(struct err){}) == OCF_ACTIVE) {
         /* Version 0.3.0 has started the service, or the record could not be written. */
         *ret = (struct life){.phase = LIFE_RUNNING,
                              .is_delegated = true,
@@ -113,7 +113,7 @@ life_save(const struct ocf_ctx *ctx, const struct life *l)
     }
     if (!ocf_entry_get(ctx, KEY, &before) || strcmp(buf_str(&before), buf_str(&text)) != 0) {
         OCF_FREE char *key = ocf_key(ctx, KEY);
-        struct err e = {0};
+        struct err e = {};
 
         if (state_store(&ctx->cache, key, buf_str(&text), text.len, &e) < 0) {
             log_warning("the processes of the service are not recorded: %s", e.text);
@@ -146,7 +146,7 @@ life_find(const struct life *l, enum life_role role)
             return &l->known[i].process;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 const struct process *
@@ -154,13 +154,13 @@ life_holder(const struct life *l)
 {
     const struct process *outside = life_find(l, ROLE_OUTSIDE_HOLDER);
 
-    return outside != NULL ? outside : life_find(l, ROLE_OWN_HOLDER);
+    return outside != nullptr ? outside : life_find(l, ROLE_OWN_HOLDER);
 }
 
 bool
 life_has_only_others(const struct life *l)
 {
-    return life_find(l, ROLE_OTHER_PROGRAM) != NULL && life_holder(l) == NULL;
+    return life_find(l, ROLE_OTHER_PROGRAM) != nullptr && life_holder(l) == nullptr;
 }
 
 bool
@@ -178,15 +178,15 @@ life_shows_engine(const struct life *l)
         has_client = has_client || (l->known[i].role == ROLE_OLDEST_OWN &&
                                     process_is_container_client(&l->known[i].process));
     }
-    return life_find(l, ROLE_OWN_HOLDER) == NULL ? has_client || l->has_left_client
-                                                 : has_client && l->has_left_client;
+    return life_find(l, ROLE_OWN_HOLDER) == nullptr ? has_client || l->has_left_client
+                                                    : has_client && l->has_left_client;
 }
 
 void
 life_confirm(struct life *l)
 {
-    l->had_own = life_find(l, ROLE_OLDEST_OWN) != NULL;
-    l->had_outside = life_find(l, ROLE_OUTSIDE_HOLDER) != NULL;
+    l->had_own = life_find(l, ROLE_OLDEST_OWN) != nullptr;
+    l->had_outside = life_find(l, ROLE_OUTSIDE_HOLDER) != nullptr;
     l->is_in_engine = life_shows_engine(l);
     l->is_delegated = (l->is_delegated || l->phase == LIFE_STARTING) && !life_is_own(l);
     l->phase = LIFE_RUNNING;

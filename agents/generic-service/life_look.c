@@ -7,7 +7,7 @@
 #include "params.h"
 
 /* Added to life.sockets, where 0 means no look. A new value makes each monitor look once more. */
-#define LOOK_VERSION 2
+constexpr int LOOK_VERSION = 2;
 
 /* The listeners of check_port and check_url. */
 struct ports {
@@ -27,10 +27,10 @@ find_ports(const struct params *p, struct ports *ret, struct err *e)
 {
     struct local_server s;
 
-    if (p->check_port != NULL && local_server_of_port(p->check_port, &s, NULL) == 0) {
+    if (p->check_port != nullptr && local_server_of_port(p->check_port, &s, nullptr) == 0) {
         TRY(local_server_listeners(&s, &ret->of[0], e));
     }
-    if (p->check_url != NULL && local_server_of_url(p->check_url, &s, NULL) == 0) {
+    if (p->check_url != nullptr && local_server_of_url(p->check_url, &s, nullptr) == 0) {
         TRY(local_server_listeners(&s, &ret->of[1], e));
     }
     return 0;
@@ -92,7 +92,7 @@ has_own_parent(const struct process *p, const struct process_list *all)
 static void
 remember_own(struct life *l, const struct process_list *all, uint64_t from_ticks)
 {
-    const struct process *oldest = NULL;
+    const struct process *oldest = nullptr;
 
     for (size_t i = 0; i < all->n; i++) {
         const struct process *p = &all->items[i];
@@ -105,11 +105,11 @@ remember_own(struct life *l, const struct process_list *all, uint64_t from_ticks
             l->has_left_client =
                 l->has_left_client || (l->phase == LIFE_STARTING && !has_own_parent(p, all));
         }
-        if (oldest == NULL || p->start_ticks < oldest->start_ticks) {
+        if (oldest == nullptr || p->start_ticks < oldest->start_ticks) {
             oldest = p;
         }
     }
-    if (oldest != NULL) {
+    if (oldest != nullptr) {
         remember(l, (struct known_process){*oldest, ROLE_OLDEST_OWN, 0});
         l->start_ticks = l->start_ticks == 0 ? oldest->start_ticks : l->start_ticks;
     }
@@ -130,7 +130,7 @@ remember_listener(struct life *l, const struct process *p, uint16_t port, bool i
         }
     }
     if (!p->is_member && p->pid != 1 && p->start_ticks >= l->start_ticks) {
-        if (is_unwatched && life_find(l, ROLE_OLDEST_OWN) != NULL) {
+        if (is_unwatched && life_find(l, ROLE_OLDEST_OWN) != nullptr) {
             l->is_doubtful = true;
         } else {
             new.role = ROLE_OUTSIDE_HOLDER;
@@ -168,15 +168,16 @@ is_port_unwatched(const struct ocf_ctx *ctx, const struct life *l, uint16_t port
         }
     }
     return l->phase == LIFE_RUNNING &&
-           (l->sockets == 0 || (life_is_own(l) && ocf_changed_param(ctx, names_port) != NULL));
+           (l->sockets == 0 || (life_is_own(l) && ocf_changed_param(ctx, names_port) != nullptr));
 }
 
 int
 life_look(const struct ocf_ctx *ctx, const char *cgroup, struct life *l, struct err *e)
 {
-    OCF_FREE char *mark = cgroup == NULL ? processes_mark_of_all(ctx->instance, "start") : NULL;
-    OCF_CLEANUP(ports_done) struct ports ports = {0};
-    OCF_PROCESSES struct process_list all = {0};
+    OCF_FREE char *mark =
+        cgroup == nullptr ? processes_mark_of_all(ctx->instance, "start") : nullptr;
+    OCF_CLEANUP(ports_done) struct ports ports = {};
+    OCF_PROCESSES struct process_list all = {};
     uint64_t sockets = LOOK_VERSION;
     bool is_unwatched[ARRAY_LEN(ports.of)];
     bool has_failed_start = l->phase == LIFE_STARTING && ctx->operation == OCF_OP_STOP;
@@ -215,14 +216,14 @@ life_look(const struct ocf_ctx *ctx, const char *cgroup, struct life *l, struct 
 void
 life_begin(const struct ocf_ctx *ctx, enum life_trial trial)
 {
-    OCF_LIFE struct life before = {0};
+    OCF_LIFE struct life before = {};
     OCF_LIFE struct life l = {
         .phase = LIFE_STARTING, .start_ticks = process_own_start(), .trial = trial};
 
     life_load(ctx, &before);
     if (before.phase == LIFE_STOPPED) {
         /* Without a cgroup no process is an own one, so this records only the listeners. */
-        l.was_open = life_look(ctx, "", &l, NULL) < 0 || l.n_known > 0;
+        l.was_open = life_look(ctx, "", &l, nullptr) < 0 || l.n_known > 0;
         l.sockets = 0;
         life_save(ctx, &l);
     }
@@ -231,10 +232,10 @@ life_begin(const struct ocf_ctx *ctx, enum life_trial trial)
 int
 life_add_descendants(struct life *l, bool spares_daemons, struct err *e)
 {
-    OCF_PROCESSES struct process_list all = {0};
+    OCF_PROCESSES struct process_list all = {};
     size_t n_known = l->n_known;
 
-    TRY(processes_list(NULL, NULL, &all, e));
+    TRY(processes_list(nullptr, nullptr, &all, e));
     for (size_t i = 0; i < n_known; i++) {
         const struct known_process k = l->known[i];
         bool is_holder = k.role == ROLE_OWN_HOLDER || k.role == ROLE_OUTSIDE_HOLDER;

@@ -11,8 +11,8 @@
 #include <poll.h>
 #include <stdio.h>
 
-#define ANSWER_MAX (1024 * 1024) /* the rest of a page is not read */
-#define PLACE_MAX  (ADDR_TEXT_MAX + sizeof("[]:65535"))
+constexpr int ANSWER_MAX = 1024 * 1024; /* the rest of a page is not read */
+#define PLACE_MAX (ADDR_TEXT_MAX + sizeof("[]:65535"))
 
 /* --- parameters ------------------------------------------------------------------------------- */
 
@@ -42,10 +42,10 @@ int
 local_server_of_port(const char *text, struct local_server *ret, struct err *e)
 {
     const char *colon = strrchr(text, ':');
-    struct local_server s = {0};
+    struct local_server s = {};
 
-    if (!parse_port(colon == NULL ? text : colon + 1, &s.port) ||
-        (colon != NULL && !text_begins_with(text, "localhost:") &&
+    if (!parse_port(colon == nullptr ? text : colon + 1, &s.port) ||
+        (colon != nullptr && !text_begins_with(text, "localhost:") &&
          !parse_address(text, (size_t)(colon - text), &s.address))) {
         return err_set(e, ERR_PARAM, "check_port=\"%s\": allowed is PORT or ADDRESS:PORT", text);
     }
@@ -58,22 +58,22 @@ local_server_of_url(const char *url, struct local_server *ret, struct err *e)
 {
     OCF_FREE char *base = must_have(strndup(url, strcspn(url, "?#")));
     /* With a later "@", the "?" or "#" may be in the middle of a password. */
-    const char *rest = strchr(url + strlen(base), '@') != NULL ? "" : text_after_userinfo(base);
+    const char *rest = strchr(url + strlen(base), '@') != nullptr ? "" : text_after_userinfo(base);
     struct local_server s = {.url = url};
     struct http_url parts;
-    const char *colon = NULL;
+    const char *colon = nullptr;
 
-    if (!text_is_word(url) || http_url_parse(base, &parts, NULL) < 0) {
+    if (!text_is_word(url) || http_url_parse(base, &parts, nullptr) < 0) {
         return err_set(e, ERR_PARAM,
                        "check_url=\"%s%.60s\": allowed is http://HOST[:PORT][/PATH] or https://...",
-                       rest == NULL ? "" : "...@", rest == NULL ? base : rest);
+                       rest == nullptr ? "" : "...@", rest == nullptr ? base : rest);
     }
     colon = strchrnul(parts.host[0] == '[' ? strchrnul(parts.host, ']') : parts.host, ':');
     if (*colon == '\0' || !parse_port(colon + 1, &s.port)) {
         s.port = strcmp(parts.scheme, "https") == 0 ? 443 : 80;
     }
     if (!parse_address(parts.host, (size_t)(colon - parts.host), &s.address)) {
-        s.address = (struct addr){0};
+        s.address = (struct addr){};
     }
     *ret = s;
     return 0;
@@ -121,7 +121,7 @@ get_url(const char *url, const char *place, struct deadline d, struct err *e)
     struct http_transport http;
     int rc = 0;
 
-    TRY(http_open(&(struct http_options){0}, &http, e));
+    TRY(http_open(&(struct http_options){}, &http, e));
     rc = http.send(http.arg, (struct http_exchange *const[]){&x}, 1, d);
     http_close(&http);
     rc = rc == 0 && x.error.code != -ERR_TOO_BIG ? x.error.code : rc;
@@ -140,14 +140,14 @@ get_url(const char *url, const char *place, struct deadline d, struct err *e)
 static int
 ask_at(const struct local_server *s, const struct addr *a, struct deadline d, struct err *e)
 {
-    const char *name = s->url == NULL ? "check_port" : "check_url";
+    const char *name = s->url == nullptr ? "check_port" : "check_url";
     char place[PLACE_MAX];
     int rc = 0;
 
     (void)snprintf(place, sizeof(place), a->family == AF_INET ? "%s:%u" : "[%s]:%u", ADDR_TEXT(a),
                    s->port);
-    *e = (struct err){0};
-    rc = s->url == NULL ? connect_to(a, s->port, d, e) : get_url(s->url, place, d, e);
+    *e = (struct err){};
+    rc = s->url == nullptr ? connect_to(a, s->port, d, e) : get_url(s->url, place, d, e);
     if (rc == -ERR_CONNECT) {
         (void)err_set(e, ERR_SERVICE, "%s: nothing listens on %s", name, place);
     } else if (rc == -ERR_TIMEOUT) {
@@ -165,7 +165,7 @@ is_local(const struct addr *a, struct err *e)
     if (a->family == AF_INET && a->ip.bytes[0] == IN_LOOPBACKNET) {
         return 1;
     }
-    return a->family == 0 ? 0 : netif_has_addr(a, 0, NULL, e);
+    return a->family == 0 ? 0 : netif_has_addr(a, 0, nullptr, e);
 }
 
 /* Find the addresses that are tried. Returns their number, 1 or 2, or -ERR_SYSTEM. */
@@ -192,7 +192,7 @@ is_bound_to(const struct listener *l, const struct addr *a)
 int
 local_server_listeners(const struct local_server *s, struct listeners *ret, struct err *e)
 {
-    struct addr tried[2] = {{0}};
+    struct addr tried[2] = {{}};
     int n_tried = find_addresses(s, tried, e);
     size_t n_kept = 0;
 
@@ -212,9 +212,9 @@ local_server_listeners(const struct local_server *s, struct listeners *ret, stru
 int
 local_server_ask(const struct local_server *s, struct deadline d, struct err *e)
 {
-    struct addr tried[2] = {{0}};
+    struct addr tried[2] = {{}};
     int n = find_addresses(s, tried, e);
-    struct err of_v6 = {0};
+    struct err of_v6 = {};
 
     TRY(n);
     if (ask_at(s, &tried[0], d, e) == -ERR_CONNECT && n > 1 &&

@@ -3,8 +3,8 @@
 #include "origin.h"
 
 #include "base/log.h"
-#include "check/faults.h"
 #include "cluster/node_attribute.h"
+#include "findings/faults.h"
 #include "params.h"
 
 #include <stdio.h>
@@ -15,10 +15,10 @@ void
 origin_publish(const struct ocf_ctx *ctx, const struct life *l)
 {
     const struct params *p = ctx->params;
-    const char *origin = l->is_delegated || p->unit != NULL ? ORIGIN_DELEGATED : ORIGIN_ADOPTED;
+    const char *origin = l->is_delegated || p->unit != nullptr ? ORIGIN_DELEGATED : ORIGIN_ADOPTED;
     OCF_FREE char *key = ocf_key(ctx, SHOWN_KEY);
     char name[NODE_ATTRIBUTE_MAX];
-    struct err e = {0};
+    struct err e = {};
 
     if (!ocf_is_run_by_cluster()) {
         return;
@@ -28,10 +28,10 @@ origin_publish(const struct ocf_ctx *ctx, const struct life *l)
     }
     (void)snprintf(name, sizeof(name), ORIGIN_ATTRIBUTE_PREFIX "%s", ctx->instance);
     if (!life_is_own(l)) {
-        (void)!state_touch(&ctx->cache, key, NULL);
+        (void)!state_touch(&ctx->cache, key, nullptr);
         (void)!node_attribute_set(name, origin, ctx->deadline, &e);
-    } else if (state_has(&ctx->cache, key, NULL) > 0 &&
-               node_attribute_write(name, NULL, false, ctx->deadline, &e) == 0) {
+    } else if (state_has(&ctx->cache, key, nullptr) > 0 &&
+               node_attribute_write(name, nullptr, false, ctx->deadline, &e) == 0) {
         cache_drop(&ctx->cache, key);
     }
     if (e.code < 0) {

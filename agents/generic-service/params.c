@@ -6,7 +6,7 @@
 #include "local_server.h"
 #include "unit.h"
 
-#define COMMAND_MAX 2048
+constexpr int COMMAND_MAX = 2048;
 
 static const struct param rows[] = {
     {.name = "unit",
@@ -112,15 +112,15 @@ static const struct param rows[] = {
                   "the start may launch a daemon that others use too, such as tmux or pm2.",
                   "停止コマンドやユニットが残したプロセスを終了させます。tmux や pm2 など、他と共有"
                   "するデーモンが起動時に立ち上がる場合は false にします。"}},
-    {0},
+    {},
 };
 
-const struct param_table params_tables[] = {{rows, 0}, {0}};
+const struct param_table params_tables[] = {{rows, 0}, {}};
 
 bool
 params_stop_does_nothing(const struct params *p)
 {
-    return p->stop != NULL && strcmp(p->stop, "true") == 0;
+    return p->stop != nullptr && strcmp(p->stop, "true") == 0;
 }
 
 static int
@@ -128,13 +128,13 @@ check_values(const struct params *p, struct err *e)
 {
     struct local_server server;
 
-    if (p->unit != NULL) {
+    if (p->unit != nullptr) {
         TRY(unit_check_name(p->unit, e));
     }
-    if (p->check_port != NULL) {
+    if (p->check_port != nullptr) {
         TRY(local_server_of_port(p->check_port, &server, e));
     }
-    if (p->check_url != NULL) {
+    if (p->check_url != nullptr) {
         TRY(local_server_of_url(p->check_url, &server, e));
     }
     return 0;
@@ -143,13 +143,13 @@ check_values(const struct params *p, struct err *e)
 static int
 check_combination(const struct params *p, struct err *e)
 {
-    if (p->unit != NULL && (p->start != NULL || p->stop != NULL)) {
+    if (p->unit != nullptr && (p->start != nullptr || p->stop != nullptr)) {
         return err_set(e, ERR_PARAM, "set only unit, or only start and stop");
     }
-    if (p->unit == NULL && (p->start == NULL || p->stop == NULL)) {
+    if (p->unit == nullptr && (p->start == nullptr || p->stop == nullptr)) {
         return err_set(e, ERR_PARAM, "either unit, or both start and stop are required");
     }
-    if (p->check == NULL && p->check_port == NULL && p->check_url == NULL) {
+    if (p->check == nullptr && p->check_port == nullptr && p->check_url == nullptr) {
         return err_set(e, ERR_PARAM, "check, check_port or check_url is required");
     }
     if (!p->kill_leftovers && params_stop_does_nothing(p)) {
@@ -169,7 +169,8 @@ params_check(struct ocf_ctx *ctx, struct err *e)
     TRY(check_combination(p, e));
     TRY(command_check_user(p->user, e));
     /* A unit may keep running after its file was removed, so the other actions skip this check. */
-    if (p->unit != NULL && (ctx->operation == OCF_OP_VALIDATE || ctx->operation == OCF_OP_START)) {
+    if (p->unit != nullptr &&
+        (ctx->operation == OCF_OP_VALIDATE || ctx->operation == OCF_OP_START)) {
         return unit_check_installed(p->unit, ctx->deadline, e);
     }
     return 0;

@@ -17,8 +17,8 @@
 #include <sys/stat.h>
 #include <sys/syscall.h>
 
-#define POLL_MS         100
-#define ENVIRONMENT_MAX (1024 * 1024)
+constexpr int POLL_MS = 100;
+constexpr int ENVIRONMENT_MAX = 1024 * 1024;
 
 /* Numbers of fields in /proc/PID/stat. */
 enum { FIELD_STATE = 3, FIELD_PARENT = 4, FIELD_THREADS = 20, FIELD_START = 22 };
@@ -33,12 +33,12 @@ char *
 processes_mark(const char *resource, const char *command)
 {
     OCF_BUF struct buf mark = BUF_INIT(ENVIRONMENT_MAX);
-    struct stat pid_namespace = {0};
+    struct stat pid_namespace = {};
 
     /* A container on this node may run a resource with the same name. */
     (void)stat("/proc/self/ns/pid", &pid_namespace);
     buf_addf(&mark, "OCF_AWS_SERVICE=%llu/%s/", (unsigned long long)pid_namespace.st_ino, resource);
-    if (command != NULL) {
+    if (command != nullptr) {
         buf_addf(&mark, "%s.%d/", command, (int)getpid());
     }
     return must_have(strdup(buf_str(&mark)));
@@ -78,24 +78,24 @@ static bool
 read_stat(int process_fd, struct process *ret)
 {
     OCF_BUF struct buf text = BUF_INIT(4096);
-    const char *fields[FIELD_START + 1] = {NULL};
-    const char *name = NULL;
-    char *rest = NULL;
+    const char *fields[FIELD_START + 1] = {nullptr};
+    const char *name = nullptr;
+    char *rest = nullptr;
 
     if (!read_file(process_fd, "stat", &text)) {
         return false;
     }
     errno = ESRCH;
     name = strchr(buf_str(&text), '(');
-    rest = name == NULL ? NULL : strrchr(text.data, ')');
-    if (rest == NULL) {
+    rest = name == nullptr ? nullptr : strrchr(text.data, ')');
+    if (rest == nullptr) {
         return false;
     }
     (void)snprintf(ret->name, sizeof(ret->name), "%.*s", (int)(rest - name - 1), name + 1);
     for (size_t i = FIELD_STATE - 1; i <= FIELD_START; i++) {
         fields[i] = strsep(&rest, " ");
     }
-    if (fields[FIELD_START] == NULL) {
+    if (fields[FIELD_START] == nullptr) {
         return false;
     }
     /* The state is also Z if only the first of several threads has ended. */
@@ -129,7 +129,7 @@ bool
 process_has_ended(struct process *p)
 {
     OCF_CLOSE int fd = open_process(p->pid);
-    struct process now = {0};
+    struct process now = {};
 
     if (fd < 0 || !read_stat(fd, &now)) {
         return errno == ENOENT || errno == ESRCH;
@@ -142,7 +142,7 @@ uint64_t
 process_own_start(void)
 {
     OCF_CLOSE int fd = open_process((uint64_t)getpid());
-    struct process self = {0};
+    struct process self = {};
 
     return fd >= 0 && read_stat(fd, &self) ? self.start_ticks : 0;
 }
@@ -157,7 +157,7 @@ is_in_cgroup(int process_fd, const char *cgroup)
     if (len == 0 || !read_file(process_fd, "cgroup", &lines)) {
         return false;
     }
-    for (const char *c = strchr(buf_str(&lines), ':'); c != NULL; c = strchr(c + 1, ':')) {
+    for (const char *c = strchr(buf_str(&lines), ':'); c != nullptr; c = strchr(c + 1, ':')) {
         if (text_begins_with(c + 1, cgroup) && (c[len + 1] == '\n' || c[len + 1] == '/')) {
             return true;
         }
@@ -174,8 +174,8 @@ read_process(const char *mark, const char *cgroup, struct process *p)
     if (fd < 0 || !read_stat(fd, p)) {
         return false;
     }
-    p->is_member = cgroup != NULL && is_in_cgroup(fd, cgroup);
-    if (mark == NULL) {
+    p->is_member = cgroup != nullptr && is_in_cgroup(fd, cgroup);
+    if (mark == nullptr) {
         return true;
     }
     if (!read_file(fd, "environ", &environment)) {
@@ -196,10 +196,10 @@ processes_gather(struct process_list *list)
         for (size_t i = n_members; i < list->n; i++) {
             const struct process p = list->items[i];
             /* The first round takes the marked processes, each later one a member's children. */
-            const struct process *up = parent == 0 ? NULL : &list->items[parent - 1];
+            const struct process *up = parent == 0 ? nullptr : &list->items[parent - 1];
 
-            if (up == NULL ? p.is_member
-                           : p.parent == up->pid && p.start_ticks >= up->start_ticks) {
+            if (up == nullptr ? p.is_member
+                              : p.parent == up->pid && p.start_ticks >= up->start_ticks) {
                 list->items[i] = list->items[n_members];
                 list->items[n_members] = p;
                 list->items[n_members++].is_member = true;
@@ -213,11 +213,11 @@ int
 processes_list(const char *mark, const char *cgroup, struct process_list *ret, struct err *e)
 {
     DIR *proc = opendir("/proc");
-    int error = proc == NULL ? errno : 0;
-    const struct dirent *entry = NULL;
+    int error = proc == nullptr ? errno : 0;
+    const struct dirent *entry = nullptr;
 
-    while (proc != NULL && error == 0 && (entry = readdir(proc)) != NULL) {
-        struct process p = {0};
+    while (proc != nullptr && error == 0 && (entry = readdir(proc)) != nullptr) {
+        struct process p = {};
 
         if (!parse_number(entry->d_name, &p.pid) || p.pid == (uint64_t)getpid()) {
             continue;
@@ -228,7 +228,7 @@ processes_list(const char *mark, const char *cgroup, struct process_list *ret, s
             ARRAY_PUSH(&ret->items, &ret->n, &p);
         }
     }
-    if (proc != NULL) {
+    if (proc != nullptr) {
         (void)closedir(proc);
     }
     (void)processes_gather(ret);
@@ -242,11 +242,11 @@ void
 process_signal(const struct process *p, int signal_number)
 {
     OCF_CLOSE int fd = open_process(p->pid);
-    struct process now = {0};
+    struct process now = {};
 
     if (fd >= 0 && read_stat(fd, &now) && now.start_ticks == p->start_ticks) {
-        (void)syscall(SYS_pidfd_send_signal, fd, signal_number, NULL, 0);
-        (void)syscall(SYS_pidfd_send_signal, fd, SIGCONT, NULL, 0);
+        (void)syscall(SYS_pidfd_send_signal, fd, signal_number, nullptr, 0);
+        (void)syscall(SYS_pidfd_send_signal, fd, SIGCONT, nullptr, 0);
     }
 }
 
@@ -257,7 +257,7 @@ process_signal(const struct process *p, int signal_number)
 static const struct process *
 signal_members(const struct process_list *list, int signal_number, bool is_logged)
 {
-    const struct process *one = NULL;
+    const struct process *one = nullptr;
 
     for (size_t i = 0; i < list->n; i++) {
         const struct process *p = &list->items[i];
@@ -284,19 +284,19 @@ processes_end(const char *mark, int signal_number, struct deadline d, struct err
     unsigned n_idle = 0; /* rounds in a row that have found only keepers */
 
     for (bool is_first = true;; is_first = false) {
-        OCF_PROCESSES struct process_list list = {0};
-        const struct process *left = NULL;
+        OCF_PROCESSES struct process_list list = {};
+        const struct process *left = nullptr;
         int rc = 0;
 
-        TRY(processes_list(mark, NULL, &list, e));
+        TRY(processes_list(mark, nullptr, &list, e));
         list.n = processes_gather(&list);
         if (list.n == 0) {
             return 0;
         }
         left = signal_members(&list, is_first || signal_number == SIGKILL ? signal_number : 0,
                               is_first);
-        n_idle = left == NULL ? n_idle + 1 : 0;
-        left = left == NULL ? &list.items[0] : left;
+        n_idle = left == nullptr ? n_idle + 1 : 0;
+        left = left == nullptr ? &list.items[0] : left;
         if (signal_number == SIGKILL && n_idle > 2) {
             process_signal(left, SIGKILL); /* the keeper is stopped, or waits for syslog */
         }

@@ -9,14 +9,14 @@
 #include "unit.h"
 
 /* Together these stay below the 10 s that validation_run() gives to an agent. */
-#define RUNNING_MS 2500
-#define READY_MS   5000
-#define KILL_MS    1000
+constexpr int RUNNING_MS = 2500;
+constexpr int READY_MS = 5000;
+constexpr int KILL_MS = 1000;
 
 static bool
 is_started_by_cluster(const struct ocf_ctx *ctx)
 {
-    struct err ignored = {0};
+    struct err ignored = {};
 
     return active_marker_state(ctx, &ignored) != OCF_INACTIVE;
 }
@@ -27,12 +27,12 @@ is_running(const struct ocf_ctx *ctx)
 {
     const struct params *p = ctx->params;
     const struct deadline d = deadline_cap(ctx->deadline, RUNNING_MS);
-    struct checks_result r = {0};
+    struct checks_result r = {};
 
-    if (p->unit != NULL) {
+    if (p->unit != nullptr) {
         return unit_state(&(struct unit){.name = p->unit}, d, &r.why) == UNIT_ACTIVE;
     }
-    if (p->check == NULL && p->check_url == NULL) {
+    if (p->check == nullptr && p->check_url == nullptr) {
         return false;
     }
     checks_run(ctx, d, &r);
@@ -55,7 +55,7 @@ void
 standby_check(struct ocf_ctx *ctx)
 {
     const struct params *p = ctx->params;
-    struct err e = {0};
+    struct err e = {};
     bool runs = false;
 
     active_marker_preflight(ctx);
@@ -63,7 +63,7 @@ standby_check(struct ocf_ctx *ctx)
         return;
     }
     runs = is_running(ctx);
-    if (!runs && p->ready != NULL) {
+    if (!runs && p->ready != nullptr) {
         (void)run_ready(ctx, &e);
     }
     /* A start may have begun meanwhile. */
@@ -74,7 +74,7 @@ standby_check(struct ocf_ctx *ctx)
         OCF_FINDING(ctx, "runs-on-standby", "standby", "1");
     } else if (e.code != 0) {
         OCF_FINDING(ctx, "ready-command-fails", "error", e.text, "standby", "1");
-    } else if (p->ready != NULL) {
+    } else if (p->ready != nullptr) {
         ocf_passed(ctx, "the command ready");
     }
 }

@@ -23,8 +23,8 @@
 #include <signal.h>
 
 /* A stop command often exits while its daemon is still shutting down. */
-#define LINGER_MS 5000
-#define POLL_MS   500
+constexpr int LINGER_MS = 5000;
+constexpr int POLL_MS = 500;
 
 /* `setup` of version 0.3.0 has written this command. It fails if the rules are already gone. */
 #define OLD_NAT_STOP "nft delete table ip ocf_aws_"
@@ -50,7 +50,7 @@ end_processes(const struct ocf_ctx *ctx, struct stop *s, struct stop_times until
               uint64_t linger_ms, struct err *e)
 {
     const struct params *p = ctx->params;
-    OCF_FREE char *mark = p->kill_leftovers ? processes_mark(ctx->instance, NULL)
+    OCF_FREE char *mark = p->kill_leftovers ? processes_mark(ctx->instance, nullptr)
                                             : processes_mark_of_all(ctx->instance, "check");
 
     if (processes_end(mark, 0, deadline_cap(until.orderly, linger_ms), e) == 0 ||
@@ -69,8 +69,8 @@ end_processes(const struct ocf_ctx *ctx, struct stop *s, struct stop_times until
 static bool
 is_found(const struct params *p, const struct life *l, const struct checks_result *r)
 {
-    bool is_only_port =
-        r->why.code < 0 || (l->phase != LIFE_RUNNING && p->check == NULL && p->check_url == NULL);
+    bool is_only_port = r->why.code < 0 || (l->phase != LIFE_RUNNING && p->check == nullptr &&
+                                            p->check_url == nullptr);
 
     return r->is_running && !(is_only_port && life_has_only_others(l));
 }
@@ -84,16 +84,16 @@ look_before(const struct ocf_ctx *ctx, struct stop *s, struct err *e)
     bool is_recorded = l->sockets != 0;
 
     TRY(life_look(ctx, s->cgroup, l, e));
-    if (!is_recorded && life_find(l, ROLE_OLDEST_OWN) != NULL) {
+    if (!is_recorded && life_find(l, ROLE_OLDEST_OWN) != nullptr) {
         l->had_own = true;
     }
     if (!is_recorded || l->phase != LIFE_RUNNING) {
         l->is_in_engine = life_shows_engine(l);
     }
-    if (l->phase == LIFE_STOPPED && life_holder(l) != NULL) {
+    if (l->phase == LIFE_STOPPED && life_holder(l) != nullptr) {
         l->phase = LIFE_RUNNING;
     }
-    if (p->unit == NULL && life_find(l, ROLE_OLDEST_OWN) == NULL &&
+    if (p->unit == nullptr && life_find(l, ROLE_OLDEST_OWN) == nullptr &&
         (l->phase == LIFE_STOPPED || life_is_own(l))) {
         struct checks_result r;
 
@@ -102,7 +102,7 @@ look_before(const struct ocf_ctx *ctx, struct stop *s, struct err *e)
             life_confirm(l);
         }
     }
-    s->had_own_holder = life_find(l, ROLE_OWN_HOLDER) != NULL;
+    s->had_own_holder = life_find(l, ROLE_OWN_HOLDER) != nullptr;
     TRY(life_add_descendants(l, !p->kill_leftovers, e));
     life_save(ctx, l);
     return 0;
@@ -117,10 +117,10 @@ relies_on_command(const struct params *p, const struct stop *s)
 {
     const struct life *l = &s->life;
 
-    if (l->phase != LIFE_STOPPED && life_find(l, ROLE_OLDEST_OWN) != NULL) {
+    if (l->phase != LIFE_STOPPED && life_find(l, ROLE_OLDEST_OWN) != nullptr) {
         return true;
     }
-    if (p->unit != NULL) {
+    if (p->unit != nullptr) {
         return l->phase == LIFE_RUNNING &&
                (!l->had_own || (l->is_in_engine && !s->has_main_exited));
     }
@@ -135,7 +135,7 @@ find_life(const struct ocf_ctx *ctx, const struct stop *s, bool *was_found, stru
     const struct process *holder = life_holder(&s->life);
     struct checks_result r;
 
-    if (holder != NULL) {
+    if (holder != nullptr) {
         (void)err_set(e, ERR_SERVICE, "process %llu (%s) of the service still runs",
                       (unsigned long long)holder->pid, holder->name);
         return 1;
@@ -239,15 +239,16 @@ unit_needs_checks(const struct params *p, const struct stop *s)
 {
     const struct life *l = &s->life;
     const struct process *other = life_find(l, ROLE_OTHER_PROGRAM);
-    bool has_command = p->check != NULL && strcmp(basename(p->check), "true") != 0;
+    bool has_command = p->check != nullptr && strcmp(basename(p->check), "true") != 0;
 
-    if (other != NULL && (other->pid == 1 || l->phase != LIFE_RUNNING)) {
+    if (other != nullptr && (other->pid == 1 || l->phase != LIFE_RUNNING)) {
         return false; /* they would activate the unit through a socket, or reach another program */
     }
     if (l->trial != TRIAL_UNKNOWN) {
         return l->trial == TRIAL_FAILED;
     }
-    return (has_command || p->check_url != NULL || (p->check_port != NULL && other == NULL)) &&
+    return (has_command || p->check_url != nullptr ||
+            (p->check_port != nullptr && other == nullptr)) &&
            (!life_is_own(l) || s->fault.code < 0 || !p->kill_leftovers);
 }
 
@@ -280,15 +281,15 @@ stop_service(struct ocf_ctx *ctx, struct err *e)
 {
     const struct params *p = ctx->params;
     struct unit u = {.name = p->unit, .kill_leftovers = p->kill_leftovers};
-    OCF_CLEANUP(stop_done) struct stop s = {0};
+    OCF_CLEANUP(stop_done) struct stop s = {};
 
     life_load(ctx, &s.life);
-    if (p->unit != NULL) {
+    if (p->unit != nullptr) {
         TRY(stop_unit(ctx, &u, &s, e));
-        s.fault = (struct err){0};
+        s.fault = (struct err){};
     }
-    TRY(p->stop != NULL ? stop_by_command(ctx, &s, e)
-                        : end_processes(ctx, &s, stop_times_within(ctx->deadline), 0, e));
+    TRY(p->stop != nullptr ? stop_by_command(ctx, &s, e)
+                           : end_processes(ctx, &s, stop_times_within(ctx->deadline), 0, e));
     life_end(ctx, &s.life);
     return 0;
 }

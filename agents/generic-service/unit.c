@@ -16,10 +16,10 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
-#define QUERY_MS   10000 /* time limit for a call of systemctl that waits for no job */
-#define POLL_MS    200
-#define OUTPUT_MAX 8192
-#define WORD_MAX   32
+constexpr int QUERY_MS = 10000; /* time limit for a call of systemctl that waits for no job */
+constexpr int POLL_MS = 200;
+constexpr int OUTPUT_MAX = 8192;
+constexpr int WORD_MAX = 32;
 #define NAME_CHARS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789:_.-@\\"
 
 #define DROP_IN_DIR  "/run/systemd/system/%s.d"
@@ -50,8 +50,8 @@ static int
 systemctl(const char *const words[3], struct deadline d, struct buf *output, struct err *e)
 {
     const char *const argv[] = {"systemctl", "--no-ask-password", words[0], words[1], words[2],
-                                NULL};
-    int code = program_run(argv, NULL, d, output, e);
+                                nullptr};
+    int code = program_run(argv, nullptr, d, output, e);
     const char *text = buf_str(output);
 
     if (code > 0) {
@@ -87,7 +87,7 @@ read_properties(const char *unit, struct deadline d, struct properties *ret, str
     int rc = 0;
 
     *ret = (struct properties){.load = "not-found", .active = "inactive"};
-    if (unit_check_name(unit, NULL) < 0) {
+    if (unit_check_name(unit, nullptr) < 0) {
         return 0;
     }
     rc = systemctl(show, deadline_cap(d, QUERY_MS), &output, e);
@@ -102,7 +102,7 @@ read_properties(const char *unit, struct deadline d, struct properties *ret, str
     copy_property(&output, "Id", ret->id, sizeof(ret->id));
     copy_property(&output, "MainPID", ret->main_pid, sizeof(ret->main_pid));
     copy_property(&output, "ExecMainCode", ret->main_code, sizeof(ret->main_code));
-    ret->has_drop_in = strstr(buf_str(&output), DROP_IN_NAME) != NULL;
+    ret->has_drop_in = strstr(buf_str(&output), DROP_IN_NAME) != nullptr;
     return 0;
 }
 
@@ -134,7 +134,7 @@ has_processes(const char *cgroup)
         (void)snprintf(path, sizeof(path), "%s%s/cgroup.events", roots[i], cgroup);
         fd = open(path, O_RDONLY | O_CLOEXEC);
         is_populated = is_populated || (fd >= 0 && buf_read(&events, fd) == 0 &&
-                                        strstr(buf_str(&events), "populated 1") != NULL);
+                                        strstr(buf_str(&events), "populated 1") != nullptr);
     }
     return is_populated;
 }
@@ -175,12 +175,12 @@ unit_state(struct unit *u, struct deadline d, struct err *why)
 int
 unit_start(struct unit *u, struct deadline d, struct err *e)
 {
-    struct err state = {0};
+    struct err state = {};
     int rc = 0;
 
     /* After several failures systemd refuses a start. Here the cluster decides on that. */
-    (void)change("reset-failed", u->name, NULL, deadline_cap(d, QUERY_MS), NULL);
-    rc = change("start", u->name, NULL, d, e);
+    (void)change("reset-failed", u->name, nullptr, deadline_cap(d, QUERY_MS), nullptr);
+    rc = change("start", u->name, nullptr, d, e);
     if (rc == -ERR_TIMEOUT) {
         (void)err_set(e, ERR_SERVICE, "unit %s does not start in time", u->name);
         return err_advise(e, "see its journal");
@@ -202,7 +202,7 @@ check_no_cycle(const char *unit, struct deadline d, struct err *e)
 
     TRY(systemctl((const char *const[]){"show", unit, "--property=After"}, d, &after, e));
     for (size_t i = 0; i < ARRAY_LEN(later); i++) {
-        if (strstr(buf_str(&after), later[i]) != NULL) {
+        if (strstr(buf_str(&after), later[i]) != nullptr) {
             (void)err_set(e, ERR_PARAM_LOCAL, "unit %s has After=%s", unit, later[i]);
             return err_advise(e, "remove that order");
         }
@@ -232,7 +232,7 @@ unit_order(const struct unit *u, struct deadline d, struct err *e)
         (void)unlink(path);
         return e->code;
     }
-    return change("daemon-reload", NULL, NULL, deadline_cap(d, QUERY_MS), e);
+    return change("daemon-reload", nullptr, nullptr, deadline_cap(d, QUERY_MS), e);
 }
 
 /* While Pacemaker is being stopped, an ordered unit and Pacemaker would wait for each other. */
@@ -240,10 +240,11 @@ static void
 remove_order(const struct unit *u, struct deadline d)
 {
     char path[PATH_MAX];
-    struct err e = {0};
+    struct err e = {};
 
     (void)snprintf(path, sizeof(path), DROP_IN_DIR DROP_IN_NAME, u->id);
-    if ((unlink(path) == 0 || u->is_ordered) && change("daemon-reload", NULL, NULL, d, &e) < 0) {
+    if ((unlink(path) == 0 || u->is_ordered) &&
+        change("daemon-reload", nullptr, nullptr, d, &e) < 0) {
         log_warning("stop: %s", e.text);
     }
 }
@@ -260,8 +261,8 @@ end_processes(struct unit *u, bool is_kill, struct deadline d, struct err *e)
         }
         if ((is_first || is_kill) && u->kill_leftovers) {
             /* Without a job that stops it, systemd would restart a unit that has Restart=. */
-            (void)change("stop", u->name, "--no-block", deadline_cap(d, QUERY_MS), NULL);
-            (void)change("kill", u->name, option, deadline_cap(d, QUERY_MS), NULL);
+            (void)change("stop", u->name, "--no-block", deadline_cap(d, QUERY_MS), nullptr);
+            (void)change("kill", u->name, option, deadline_cap(d, QUERY_MS), nullptr);
         }
         TRY(deadline_sleep(d, POLL_MS));
     }
@@ -274,8 +275,8 @@ unit_stop(struct unit *u, struct deadline d, struct err *ret_fault, struct err *
     const struct stop_times until = stop_times_within(d);
 
     remove_order(u, until.orderly);
-    if (unit_check_name(u->name, NULL) == 0 &&
-        change("stop", u->name, NULL, until.orderly, ret_fault) < 0) {
+    if (unit_check_name(u->name, nullptr) == 0 &&
+        change("stop", u->name, nullptr, until.orderly, ret_fault) < 0) {
         log_info("stop: %s", ret_fault->text);
     }
     if (end_processes(u, false, until.term, e) < 0) {

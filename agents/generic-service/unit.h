@@ -7,7 +7,7 @@
 
 /* A unit of systemd, controlled with systemctl. */
 
-#define UNIT_NAME_MAX 255
+constexpr int UNIT_NAME_MAX = 255;
 
 enum unit_state {
     UNIT_ACTIVE,
@@ -16,7 +16,7 @@ enum unit_state {
     UNIT_UNKNOWN, /* systemd does not answer */
 };
 
-#define UNIT_CGROUP_MAX 1024
+constexpr int UNIT_CGROUP_MAX = 1024;
 
 struct unit {
     const char *name;

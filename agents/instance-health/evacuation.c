@@ -9,7 +9,7 @@
 
 #include <stdio.h>
 
-#define POLL_MS 200
+constexpr int POLL_MS = 200;
 
 /* The scheduler does not look at an attribute with this name. */
 #define IGNORED "#aws-unused"
@@ -45,7 +45,7 @@ manage_all(const struct cib *c)
     OCF_FREE const struct xml_node **pairs =
         xml_select_all(c->root, ".//nvpair[@name='is-managed']");
 
-    for (size_t i = 0; pairs[i] != NULL; i++) {
+    for (size_t i = 0; pairs[i] != nullptr; i++) {
         xml_set_attribute(pairs[i], "name", IGNORED);
     }
 }
@@ -56,7 +56,7 @@ add_bans(const struct cib *c, const char *node)
 {
     OCF_FREE const struct xml_node **all = resource_primitives(c->resources);
 
-    for (size_t i = 0; all[i] != NULL; i++) {
+    for (size_t i = 0; all[i] != nullptr; i++) {
         if (readiness_is_refused(c, node, resource_id(all[i]))) {
             simulation_ban(c, resource_id(all[i]), node);
         }
@@ -71,7 +71,7 @@ add_bans(const struct cib *c, const char *node)
 static void
 apply_events(const struct cib *c, const char *own, bool has_left)
 {
-    for (const struct xml_node *n = xml_first(c->status); n != NULL; n = xml_next(n)) {
+    for (const struct xml_node *n = xml_first(c->status); n != nullptr; n = xml_next(n)) {
         const char *node = cib_attribute(n, "uname");
         bool is_own = strcmp(node, own) == 0;
 
@@ -90,10 +90,10 @@ int
 evacuation_simulate(const char *announced, struct deadline d, bool *ret_has_left,
                     char ret_name[EVACUATION_NAME_MAX], struct err *e)
 {
-    OCF_CIB struct cib c = {0};
-    OCF_SIMULATION struct simulation with = {0};    /* the cluster if this node stays healthy */
-    OCF_SIMULATION struct simulation without = {0}; /* the cluster if this node is unhealthy */
-    OCF_FREE const struct xml_node **running = NULL;
+    OCF_CIB struct cib c = {};
+    OCF_SIMULATION struct simulation with = {};    /* the cluster if this node stays healthy */
+    OCF_SIMULATION struct simulation without = {}; /* the cluster if this node is unhealthy */
+    OCF_FREE const struct xml_node **running = nullptr;
     char own[NODE_ATTRIBUTE_MAX];
 
     TRY(node_own_name(d, own, e));
@@ -105,11 +105,11 @@ evacuation_simulate(const char *announced, struct deadline d, bool *ret_has_left
     xml_set_attribute(cib_transient(&c, own, HEALTH_ATTRIBUTE), "name", IGNORED);
     TRY(simulation_run(&c, d, &with, e));
     running = xml_select_all(with.after, RUNNING);
-    for (size_t i = 0; running[i] != NULL; i++) {
+    for (size_t i = 0; running[i] != nullptr; i++) {
         const char *id = cib_attribute(running[i], "id");
-        bool is_promoted = xml_select(running[i], "self::*[" CIB_IS_PROMOTED "]") != NULL;
+        bool is_promoted = xml_select(running[i], "self::*[" CIB_IS_PROMOTED "]") != nullptr;
 
-        if (simulation_instance(without.after, id, is_promoted, NULL) == NULL) {
+        if (simulation_instance(without.after, id, is_promoted, nullptr) == nullptr) {
             (void)snprintf(ret_name, EVACUATION_NAME_MAX, "%.*s", (int)strcspn(id, ":"), id);
             return 0;
         }

@@ -19,7 +19,7 @@
 #define ANNOUNCED_ATTRIBUTE "#aws-health"
 
 /* Size of the buffer for a resource name. A longer name is truncated. */
-#define EVACUATION_NAME_MAX 64
+constexpr int EVACUATION_NAME_MAX = 64;
 
 /*!
  * \brief Ask Pacemaker's scheduler whether all services would still run without this node

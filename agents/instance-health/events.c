@@ -67,8 +67,8 @@ static void
 keep_timed(struct event *ret, const char *kind, const char *action, const char *time,
            const char *time_format, int64_t due_s)
 {
-    struct tm tm = {0};
-    bool is_later = strptime(time, time_format, &tm) != NULL && timegm(&tm) > due_s;
+    struct tm tm = {};
+    bool is_later = strptime(time, time_format, &tm) != nullptr && timegm(&tm) > due_s;
 
     keep_if_urgent(ret, is_later ? EVENT_LATER : EVENT_DUE, "%s %s at %s", kind, action, time);
 }
@@ -78,7 +78,7 @@ field(const struct json_object *j, const char *key)
 {
     const char *text = json_string(j, key);
 
-    return text == NULL ? "unknown" : text;
+    return text == nullptr ? "unknown" : text;
 }
 
 /*
@@ -91,12 +91,12 @@ field(const struct json_object *j, const char *key)
 static void
 read_maintenance(const struct json_object *list, int64_t due_s, struct event *ret)
 {
-    const struct json_object *j = NULL;
+    const struct json_object *j = nullptr;
 
-    for (size_t i = 0; (j = json_at(list, i)) != NULL; i++) {
+    for (size_t i = 0; (j = json_at(list, i)) != nullptr; i++) {
         const char *state = json_string(j, "State");
 
-        if (state == NULL || strcmp(state, "active") == 0) {
+        if (state == nullptr || strcmp(state, "active") == 0) {
             keep_timed(ret, "maintenance", field(j, "Code"), field(j, "NotBefore"),
                        "%d %b %Y %H:%M:%S", due_s);
         }
@@ -116,7 +116,7 @@ read_event(size_t kind, const struct buf *value, int64_t due_s, struct event *re
      */
     static const char *const leaving[] = {"Terminated", "Warmed:Stopped", "Warmed:Hibernated",
                                           "Warmed:Terminated"};
-    OCF_JSON struct json_object *j = NULL;
+    OCF_JSON struct json_object *j = nullptr;
 
     if (kind == EVENT_SPOT) { /* {"action": "terminate", "time": "2027-01-21T08:22:00Z"} */
         TRY(json_parse(buf_str(value), value->len, JSON_OBJECT, &j, e));
@@ -141,12 +141,12 @@ events_read(struct ec2_instance *node, unsigned kinds, uint64_t lead_ms, struct 
             struct event *ret, struct err *e)
 {
     int64_t due_s = deadline_wall_s(d) + (int64_t)(lead_ms / MS_PER_S);
-    struct imds_item items[EVENT_KINDS] = {{0}};
-    size_t kind_of[EVENT_KINDS] = {0};
+    struct imds_item items[EVENT_KINDS] = {{}};
+    size_t kind_of[EVENT_KINDS] = {};
     size_t n = 0;
     int rc = 0;
 
-    *ret = (struct event){0};
+    *ret = (struct event){};
     for (size_t kind = 0; kind < EVENT_KINDS; kind++) {
         if ((kinds & 1U << kind) != 0) {
             kind_of[n] = kind;

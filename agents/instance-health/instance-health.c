@@ -15,14 +15,15 @@
 #include "events.h"
 #include "notifying.h"
 #include "ocf/active_marker.h"
+#include "ocf/client.h"
 #include "reach.h"
 #include "recording.h"
 #include "reporting.h"
 
 /* The metadata service answers within milliseconds. Do not wait for the whole monitor timeout. */
-#define METADATA_MS 5000
-#define SIMULATE_MS 10000
-#define DEPTH_READY 10
+constexpr int METADATA_MS = 5000;
+constexpr int SIMULATE_MS = 10000;
+constexpr int DEPTH_READY = 10;
 
 #define EVENT_ATTRIBUTE "aws-event"
 #define HEALTHY         "green"
@@ -36,7 +37,7 @@
  * Services that have left this node come back if it turns out that no other node can run them. Each
  * move interrupts the services, so wait ten minutes before moving them away again.
  */
-#define RETURN_MS 600000
+constexpr int RETURN_MS = 600000;
 
 struct params {
     struct aws_params aws;
@@ -86,7 +87,7 @@ static const struct param rows[] = {
           "各ノードが、ほかのノードにある仮想 IP アドレスに ping を送り、結果をノード属性 "
           "reach-リソース名 に示します。結果によってリソースが移動したり停止したりすることは"
           "ありません。"}},
-    {0},
+    {},
 };
 
 static int
@@ -136,7 +137,7 @@ announce(const struct ocf_ctx *ctx, const struct event *event)
         [EVENT_LATER] = HEALTHY, [EVENT_RECOMMENDED] = "yellow", [EVENT_DUE] = "red"};
     const char *health = health_of[event->urgency];
     OCF_BUF struct buf text = BUF_INIT(NODE_ATTRIBUTE_MAX);
-    struct err e = {0};
+    struct err e = {};
     int rc = node_attribute_set(ANNOUNCED_ATTRIBUTE, health, ctx->deadline, &e);
 
     ocf_time_note(ctx, EVENT_KEY);
@@ -172,8 +173,8 @@ withdraw(const struct ocf_ctx *ctx, bool is_green)
         node_attribute_try(HEALTH_ATTRIBUTE, HEALTHY, ctx->deadline);
     }
     if (ctx->operation != OCF_OP_MONITOR || ocf_time_since(ctx, EVENT_KEY, &ago_ms)) {
-        node_attribute_try(EVENT_ATTRIBUTE, NULL, ctx->deadline);
-        node_attribute_try(ANNOUNCED_ATTRIBUTE, NULL, ctx->deadline);
+        node_attribute_try(EVENT_ATTRIBUTE, nullptr, ctx->deadline);
+        node_attribute_try(ANNOUNCED_ATTRIBUTE, nullptr, ctx->deadline);
         ocf_entry_drop(ctx, EVENT_KEY);
         ocf_entry_drop(ctx, RETURN_KEY);
     }
@@ -189,7 +190,7 @@ reconsider(const struct ocf_ctx *ctx)
     char health[NODE_ATTRIBUTE_MAX];
     char event[NODE_ATTRIBUTE_MAX];
     OCF_BUF struct buf text = BUF_INIT(NODE_ATTRIBUTE_MAX);
-    struct err why = {0};
+    struct err why = {};
     int rc = 0;
 
     if (!node_attribute_get(HEALTH_ATTRIBUTE, ctx->deadline, health) ||
@@ -215,7 +216,7 @@ static int
 read_events(struct ocf_ctx *ctx, struct deadline d, struct event *ret, struct err *e)
 {
     const struct params *p = ctx->params;
-    struct ec2_instance *node = NULL;
+    struct ec2_instance *node = nullptr;
 
     TRY(ocf_ec2_instance(ctx, &node, e));
     return events_read(node, p->kinds, p->lead_time_ms, d, ret, e);
@@ -229,7 +230,7 @@ read_events(struct ocf_ctx *ctx, struct deadline d, struct event *ret, struct er
 static int
 update_health(struct ocf_ctx *ctx, bool is_green, struct err *e)
 {
-    struct event event = {0};
+    struct event event = {};
     int rc = read_events(ctx, deadline_cap(ctx->deadline, METADATA_MS), &event, e);
 
     if (rc < 0 && event.urgency != EVENT_DUE) {
@@ -250,7 +251,7 @@ probe(struct ocf_ctx *ctx, struct ocf_probe *ret)
     const struct params *p = ctx->params;
     bool is_deep = ctx->depth >= DEPTH_READY;
     bool is_quiet = false;
-    struct err ignored = {0};
+    struct err ignored = {};
 
     ret->local = ret->state = active_marker_state(ctx, &ret->why);
     if (ret->state != OCF_ACTIVE || ctx->operation != OCF_OP_MONITOR) {
@@ -262,7 +263,7 @@ probe(struct ocf_ctx *ctx, struct ocf_probe *ret)
         ret->state = OCF_UNKNOWN;
     }
     if (is_deep) {
-        ctx->faults = NULL; /* the report has them, and is renewed sooner */
+        ctx->faults = nullptr; /* the report has them, and is renewed sooner */
         if (!reporting_renew(ctx, true, &ret->why)) {
             (void)err_prefix(&ret->why, "not ready to take over");
             ret->state = OCF_DEGRADED;
@@ -282,13 +283,12 @@ probe(struct ocf_ctx *ctx, struct ocf_probe *ret)
 }
 
 static enum ocf_acquired
-acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
+acquire(struct ocf_ctx *ctx, bool, struct err *e)
 {
     const struct params *p = ctx->params;
-    struct err ignored = {0};
+    struct err ignored = {};
     int rc = active_marker_set(ctx, e);
 
-    (void)rewrite;
     notifying_forget_removed(&p->notifying);
     if (rc == 0 && update_health(ctx, false, &ignored) < 0) {
         log_warning("start: announced events are unknown: %s", MESSAGE(&ignored));
@@ -302,11 +302,10 @@ acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
  * resource would start again, and all services would move back and forth.
  */
 static int
-release_local(struct ocf_ctx *ctx, struct err *e)
+release_local(struct ocf_ctx *ctx, struct err *)
 {
-    (void)e;
     active_marker_remove(ctx);
-    node_attribute_try(EVENT_ATTRIBUTE, NULL, ctx->deadline);
+    node_attribute_try(EVENT_ATTRIBUTE, nullptr, ctx->deadline);
     reporting_withdraw(ctx);
     reach_forget(ctx);
     return 0;
@@ -315,8 +314,8 @@ release_local(struct ocf_ctx *ctx, struct err *e)
 static void
 preflight(struct ocf_ctx *ctx)
 {
-    struct event event = {0};
-    struct err e = {0};
+    struct event event = {};
+    struct err e = {};
 
     (void)read_events(ctx, ctx->deadline, &event, &e);
     ocf_finding_of(ctx, "announced events", &e);
@@ -332,7 +331,7 @@ main(int argc, char **argv)
         {rows, 0},
         {notifying_rows, offsetof(struct params, notifying)},
         {aws_params_metadata_rows, offsetof(struct params, aws)},
-        {0}};
+        {}};
     static const struct metadata_action actions[] = {
         {.name = "start", .timeout_s = 60},
         {.name = "stop", .timeout_s = 30},
@@ -341,7 +340,7 @@ main(int argc, char **argv)
         {.name = "reload-agent", .timeout_s = 60},
         {.name = "validate-all", .timeout_s = 30},
         {.name = "meta-data", .timeout_s = 5},
-        {0},
+        {},
     };
     static const struct ocf_agent agent = {
         .metadata = {.name = "instance-health",

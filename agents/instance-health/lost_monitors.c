@@ -9,7 +9,7 @@
 #include "base/log.h"
 #include "cluster/resources.h"
 
-#define REFRESH_MS 5000
+constexpr int REFRESH_MS = 5000;
 
 /* Degraded results without a later result of their monitor, and without a later start or stop. */
 #define LAST_RESULTS                                                                               \
@@ -26,7 +26,7 @@ period_ms(const struct cib *c, const struct xml_node *resource, uint64_t interva
     if (cib_boolean(resource_meta(c, resource, "maintenance"), false)) {
         return 0;
     }
-    for (size_t i = 0; ops[i] != NULL; i++) {
+    for (size_t i = 0; ops[i] != nullptr; i++) {
         if (resource_op_interval_ms(c, ops[i]) == interval_ms) {
             return interval_ms + cib_duration_ms(resource_op_setting(c, ops[i], "timeout", "20s"));
         }
@@ -40,13 +40,13 @@ static void
 refresh(const struct xml_node *resource, const char *node, struct deadline d)
 {
     const char *id = resource_id(resource);
-    const char *only = resource_is_cloned(resource) ? NULL : "--force";
+    const char *only = resource_is_cloned(resource) ? nullptr : "--force";
     const char *const argv[] = {"crm_resource", "--refresh", "--resource", id,
-                                "--node",       node,        only,         NULL};
-    struct err e = {0};
+                                "--node",       node,        only,         nullptr};
+    struct err e = {};
 
     log_warning("Pacemaker has not resumed the monitor of %s; refreshing it", id);
-    if (cib_ask(argv, deadline_cap(d, REFRESH_MS), NULL, &e) < 0) {
+    if (cib_ask(argv, deadline_cap(d, REFRESH_MS), nullptr, &e) < 0) {
         log_warning("%s; the next monitor tries again", e.text);
     }
 }
@@ -57,7 +57,7 @@ lost_monitors_restart(const struct ocf_ctx *ctx, const struct cib *c, const char
     OCF_FREE const struct xml_node **results = xml_select_all(c->status, LAST_RESULTS, node);
     bool is_done = true;
 
-    for (const struct xml_node **r = results; *r != NULL; r++) {
+    for (const struct xml_node **r = results; *r != nullptr; r++) {
         const char *id = resource_id(xml_parent(*r));
         uint64_t limit_ms = period_ms(c, resource_find(c, id), cib_number(*r, "interval"));
 

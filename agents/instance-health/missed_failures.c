@@ -9,13 +9,14 @@
 #include "missed_failures.h"
 
 #include "base/log.h"
-#include "check/node_checks.h"
+#include "cluster/failed_operation.h"
 #include "cluster/node_attribute.h"
+#include "findings/finding.h"
 
 #include <stdio.h>
 
 /* The controller's own attributes arrive a moment after the result. */
-#define GRACE_S 3
+constexpr int GRACE_S = 3;
 
 /* Whether the monitor has been neither replaced nor successful since its failure. */
 static bool
@@ -36,12 +37,12 @@ count(const struct cib *c, const char *node, const struct xml_node *failure, str
     const uint64_t now_s = (uint64_t)deadline_wall_s(d);
     char last[NODE_ATTRIBUTE_MAX];
     char number[NODE_ATTRIBUTE_MAX];
-    struct err e = {0};
+    struct err e = {};
 
     (void)snprintf(last, sizeof(last), "last-failure-%s#monitor_%s", resource, interval);
     (void)snprintf(number, sizeof(number), "fail-count-%s#monitor_%s", resource, interval);
     /* With on-fail=ignore, the controller sets only the time. */
-    if (cib_transient(c, node, last) != NULL || cib_transient(c, node, number) != NULL) {
+    if (cib_transient(c, node, last) != nullptr || cib_transient(c, node, number) != nullptr) {
         return true;
     }
     if (now_s < cib_number(failure, "last-rc-change") + GRACE_S) {
@@ -59,10 +60,10 @@ bool
 missed_failures_count(const struct cib *c, const char *node, struct deadline d)
 {
     OCF_FREE const struct xml_node **failures = xml_select_all(
-        c->status, "*[@uname='%s']/lrm/*/*/*[@interval > 0][" HISTORY_IS_FAILURE "]", node);
+        c->status, "*[@uname='%s']/lrm/*/*/*[@interval > 0][" OPERATION_IS_FAILURE "]", node);
     bool is_done = true;
 
-    for (const struct xml_node **f = failures; *f != NULL; f++) {
+    for (const struct xml_node **f = failures; *f != nullptr; f++) {
         is_done = (!still_fails(*f) || count(c, node, *f, d)) && is_done;
     }
     return is_done;

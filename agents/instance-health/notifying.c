@@ -10,7 +10,7 @@
 
 #include <stdio.h>
 
-#define DELAY_MIN_MS 10000
+constexpr int DELAY_MIN_MS = 10000;
 
 /* The senders report a wrong receiver. As a wrong parameter it would stop the whole clone. */
 const struct param notifying_rows[] = {
@@ -76,24 +76,24 @@ const struct param notifying_rows[] = {
      .offset = offsetof(struct notifying_params, proxy),
      .shortdesc = {"Proxy for SNS", "SNS 用のプロキシ"},
      .longdesc = {"The proxy through which the nodes reach SNS.", "SNS への接続に使うプロキシ。"}},
-    {0},
+    {},
 };
 
 bool
 notifying_has_command(void)
 {
-    return getenv(PARAM_PREFIX "notify_command") != NULL;
+    return getenv(PARAM_PREFIX "notify_command") != nullptr;
 }
 
 /* Return our environment with one more entry, and without the variables of this action. */
 static const char **
 environment_with(const char *entry)
 {
-    static const char *const end = NULL;
-    const char **all = NULL;
+    static const char *const end = nullptr;
+    const char **all = nullptr;
     size_t n = 0;
 
-    for (const char *const *own = (const char *const *)environ; *own != NULL; own++) {
+    for (const char *const *own = (const char *const *)environ; *own != nullptr; own++) {
         if (!text_begins_with(*own, "OCF_")) {
             ARRAY_PUSH(&all, &n, own);
         }
@@ -106,10 +106,10 @@ environment_with(const char *entry)
 static void
 start_job(const char *job)
 {
-    const char *const argv[] = {"ocf-aws", NOTIFY_JOB_COMMAND, job, NULL};
-    OCF_FREE const char **environment = NULL;
+    const char *const argv[] = {"ocf-aws", NOTIFY_JOB_COMMAND, job, nullptr};
+    OCF_FREE const char **environment = nullptr;
     char executor[sizeof(NOTIFY_EXECUTOR_VARIABLE) + FINDING_NUMBER_MAX];
-    struct err e = {0};
+    struct err e = {};
     int rc = notify_lock_job(job, &e);
 
     if (rc >= 0) {
@@ -129,7 +129,7 @@ notifying_start_jobs(const struct notifying_params *p)
     bool has_receiver = false;
 
     for (size_t r = 0; r < N_RECEIVERS; r++) {
-        if (p->receivers[r] != NULL) {
+        if (p->receivers[r] != nullptr) {
             start_job(receiver_names[r].job);
             has_receiver = true;
         }
@@ -149,7 +149,7 @@ notifying_forget_removed(const struct notifying_params *p)
     }
     cache_open(&directory, NOTIFY_LEDGER_PARENT);
     for (size_t r = 0; r < N_RECEIVERS; r++) {
-        if (p->receivers[r] == NULL) {
+        if (p->receivers[r] == nullptr) {
             cache_drop(&directory, receiver_names[r].ledger);
         }
     }

@@ -26,19 +26,19 @@
 /* Name of the entry in the node's state directory, see save(). */
 #define STATE_KEY "reach"
 
-#define REREAD_MS 60000
+constexpr int REREAD_MS = 60000;
 /* Time limit for the check. No monitor looks for announced events while the check runs. */
-#define CHECK_MS 16000
+constexpr int CHECK_MS = 16000;
 /* A monitor waits at most this long for a pending verdict, see wait_for_verdict(). */
-#define WAIT_MS 10000
+constexpr int WAIT_MS = 10000;
 /* Time limit for deleting the attributes. A stop of this resource must never time out. */
-#define FORGET_MS 5000
+constexpr int FORGET_MS = 5000;
 
 /*
  * The port of pcsd, which is usually open between the nodes even where ICMP is not. Never use the
  * port of the service, because a database may block a host after many aborted connections.
  */
-#define PCSD_PORT 2224
+constexpr int PCSD_PORT = 2224;
 
 /* XPath of the resources whose parameter `ip` lists private addresses that move between nodes. */
 #define VIP_TYPES                                                                                  \
@@ -75,7 +75,7 @@ check_of(const struct ocf_ctx *ctx, uint64_t limit_ms)
     const char *node = getenv("OCF_RESKEY_CRM_meta_on_node");
 
     return (struct check){
-        node == NULL ? "" : node, deadline_cap(ctx->deadline, limit_ms), NULL, 0, 0, NULL};
+        node == nullptr ? "" : node, deadline_cap(ctx->deadline, limit_ms), nullptr, 0, 0, nullptr};
 }
 
 /* --- the state file --------------------------------------------------------------------------- */
@@ -99,7 +99,7 @@ save(const struct ocf_ctx *ctx, const struct check *c)
 static const char *
 next_field(char **rest)
 {
-    return *rest == NULL ? "" : strsep(rest, "\t\n");
+    return *rest == nullptr ? "" : strsep(rest, "\t\n");
 }
 
 static uint64_t
@@ -114,11 +114,11 @@ static void
 load(const struct ocf_ctx *ctx, struct check *c)
 {
     OCF_BUF struct buf text = BUF_INIT(CACHE_ENTRY_MAX);
-    char *rest = ocf_entry_get(ctx, STATE_KEY, &text) ? text.data : NULL;
+    char *rest = ocf_entry_get(ctx, STATE_KEY, &text) ? text.data : nullptr;
 
     c->read_ms = next_number(&rest);
-    while (rest != NULL) {
-        struct reach r = {0};
+    while (rest != nullptr) {
+        struct reach r = {};
 
         (void)snprintf(r.resource, sizeof(r.resource), "%s", next_field(&rest));
         if (!addr_parse(next_field(&rest), &r.address)) {
@@ -142,7 +142,7 @@ static const char *
 shown_value(const struct check *c, const char *node, const char *resource)
 {
     return cib_attribute(
-        xml_select(xml_root(c->cib, NULL), ATTRIBUTES "[@name='" PREFIX "%s']", node, resource),
+        xml_select(xml_root(c->cib, nullptr), ATTRIBUTES "[@name='" PREFIX "%s']", node, resource),
         "value");
 }
 
@@ -153,8 +153,8 @@ next_address(const char **list, struct addr *ret)
     for (;;) {
         OCF_FREE char *word = param_next_item(list);
 
-        if (word == NULL || param_parse_address(text_trim(word), ret)) {
-            return word != NULL;
+        if (word == nullptr || param_parse_address(text_trim(word), ret)) {
+            return word != nullptr;
         }
     }
 }
@@ -167,9 +167,9 @@ static void
 find_active_node(const struct check *c, struct reach *r)
 {
     const char *node =
-        resource_active_node(xml_find(xml_root(c->cib, NULL), "status"), r->resource, false);
+        resource_active_node(xml_find(xml_root(c->cib, nullptr), "status"), r->resource, false);
     const char *value = shown_value(c, node, r->resource);
-    struct addr own = {0};
+    struct addr own = {};
 
     reach_set_active(r, node, c->read_ms);
     r->active_address = own;
@@ -199,7 +199,7 @@ earlier_results(const struct check *c, const char *resource, const struct addr *
 static int
 read_cib(struct check *c, struct err *e)
 {
-    static const char *const argv[] = {"cibadmin", "--query", NULL};
+    static const char *const argv[] = {"cibadmin", "--query", nullptr};
 
     c->read_ms = 0;
     TRY(cib_ask_xml(argv, c->deadline, &c->cib, e));
@@ -211,19 +211,19 @@ read_cib(struct check *c, struct err *e)
 static int
 read_addresses(struct check *c, struct err *e)
 {
-    OCF_FREE const struct xml_node **all = NULL;
-    struct reach *items = NULL;
+    OCF_FREE const struct xml_node **all = nullptr;
+    struct reach *items = nullptr;
     size_t n = 0;
 
     TRY(read_cib(c, e));
-    all = xml_select_all(xml_root(c->cib, NULL), RESOURCES);
-    for (size_t i = 0; all[i] != NULL; i++) {
+    all = xml_select_all(xml_root(c->cib, nullptr), RESOURCES);
+    for (size_t i = 0; all[i] != nullptr; i++) {
         const struct xml_node *template =
             xml_select(all[i], "/cib/configuration/resources/template[@id='%s']",
                        cib_attribute(all[i], "template"));
         const char *list = cib_setting(all[i], "instance_attributes", "ip",
                                        cib_setting(template, "instance_attributes", "ip", ""));
-        struct addr address = {0};
+        struct addr address = {};
 
         while (next_address(&list, &address)) {
             struct reach r = earlier_results(c, cib_attribute(all[i], "id"), &address);
@@ -246,10 +246,10 @@ make_value(const struct check *c, const char *resource, struct buf *ret)
 {
     static const int families[] = {AF_INET, AF_INET6};
     enum reach_verdict worst = REACH_VERDICT_NONE;
-    struct err why = {0};
+    struct err why = {};
 
     for (size_t i = 0; i < c->n; i++) {
-        struct err e = {0};
+        struct err e = {};
         enum reach_verdict verdict = reach_verdict(&c->items[i], c->read_ms, &e);
 
         if (verdict > worst && strcmp(c->items[i].resource, resource) == 0) {
@@ -260,7 +260,7 @@ make_value(const struct check *c, const char *resource, struct buf *ret)
     if (worst == REACH_VERDICT_HERE) {
         buf_adds(ret, "here");
         for (size_t i = 0; i < ARRAY_LEN(families); i++) {
-            struct addr own = {0};
+            struct addr own = {};
 
             if (ping_default_source(families[i], &own)) {
                 buf_addf(ret, " %s", ADDR_TEXT(&own));
@@ -297,9 +297,9 @@ static int
 update_attributes(const struct check *c, struct err *e)
 {
     OCF_FREE const struct xml_node **shown =
-        xml_select_all(xml_root(c->cib, NULL), ATTRIBUTES, c->node);
+        xml_select_all(xml_root(c->cib, nullptr), ATTRIBUTES, c->node);
 
-    for (size_t i = 0; shown[i] != NULL; i++) {
+    for (size_t i = 0; shown[i] != nullptr; i++) {
         TRY(update_attribute(c, cib_attribute(shown[i], "name") + strlen(PREFIX), e));
     }
     for (size_t i = 0; i < c->n; i++) {
@@ -328,7 +328,7 @@ ping_addresses(struct check *c, struct err *e)
     bool has_changed = false;
 
     for (size_t i = 0; i < c->n; i++) {
-        int is_local = netif_has_addr(&c->items[i].address, 0, NULL, e);
+        int is_local = netif_has_addr(&c->items[i].address, 0, nullptr, e);
 
         TRY(is_local);
         addresses[i] = (struct ping){.to = c->items[i].address,
@@ -402,7 +402,7 @@ void
 reach_check(const struct ocf_ctx *ctx)
 {
     OCF_CLEANUP(check_done) struct check c = check_of(ctx, CHECK_MS);
-    struct err e = {0};
+    struct err e = {};
     int rc = 0;
 
     load(ctx, &c);
@@ -420,7 +420,7 @@ void
 reach_forget(const struct ocf_ctx *ctx)
 {
     OCF_CLEANUP(check_done) struct check c = check_of(ctx, FORGET_MS);
-    struct err e = {0};
+    struct err e = {};
 
     /* With check_reach=false, each monitor calls this function, so skip the CIB if possible. */
     load(ctx, &c);

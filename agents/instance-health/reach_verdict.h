@@ -11,9 +11,9 @@
  * How long a problem must last before it is reported. A move, or a tool that deletes a route and
  * creates it again, interrupts the answers for a shorter time.
  */
-#define REACH_PATIENCE_MS 60000
+constexpr int REACH_PATIENCE_MS = 60000;
 
-#define REACH_ID_MAX 256 /* size of a resource id */
+constexpr int REACH_ID_MAX = 256; /* size of a resource id */
 
 /* The result of one monitor for one address. The numbers are stored in the node's state file. */
 enum reach_finding {

@@ -18,10 +18,10 @@
 #define SEEN_KEY "history-seen"
 
 /* The recorder's monitor may come later than ours, and may have to wait for a deep one. */
-#define RUNS 3
+constexpr int RUNS = 3;
 
-#define WORK_MS    6000
-#define RESERVE_MS 1000
+constexpr int WORK_MS = 6000;
+constexpr int RESERVE_MS = 1000;
 
 struct work {
     const struct ocf_ctx *ctx;
@@ -64,7 +64,7 @@ work(const void *arg, struct buf *ret)
     const struct work *w = arg;
     OCF_CLOSE int fd =
         openat(w->ctx->cache.dir_fd, "history.lock", O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
-    struct err e = {0};
+    struct err e = {};
 
     if (fd < 0 || flock(fd, LOCK_EX | LOCK_NB) < 0) {
         BUF_CAT(ret, "history.lock: ", strerror(errno));
@@ -79,7 +79,7 @@ recording_run(const struct ocf_ctx *ctx)
     const struct work w = {ctx, deadline_cap(ctx->deadline, WORK_MS)};
     OCF_BUF struct buf sign = BUF_INIT(CACHE_ENTRY_MAX);
     OCF_BUF struct buf problem = BUF_INIT(CACHE_ENTRY_MAX);
-    struct err e = {0};
+    struct err e = {};
 
     /* Without a sign the cluster has not answered, which is already logged. */
     reporting_sign(ctx, &sign);

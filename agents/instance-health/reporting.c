@@ -31,14 +31,14 @@ enum { ADMIN_EPOCH, EPOCH, EVENTS, REQUEST, NEXT, N_FIELDS };
  * minutes in advance, and meanwhile Pacemaker does not run the monitor that reads these
  * announcements.
  */
-#define ALL_MS 40000
-#define DUE_MS 19000
+constexpr int ALL_MS = 40000;
+constexpr int DUE_MS = 19000;
 
 /* What the checks leave of the monitor's time, for the attributes. */
-#define RESERVE_MS 3000
+constexpr int RESERVE_MS = 3000;
 
 /* Time limit for deleting the attributes. A stop of this resource must never time out. */
-#define WITHDRAW_MS 5000
+constexpr int WITHDRAW_MS = 5000;
 
 /* XPath of this node's health, if that is green and nothing has changed. */
 #define QUIET                                                                                      \
@@ -53,7 +53,7 @@ reporting_own_name(void)
 {
     const char *node = getenv("OCF_RESKEY_CRM_meta_on_node");
 
-    return node == NULL ? "" : node;
+    return node == nullptr ? "" : node;
 }
 
 bool
@@ -63,7 +63,7 @@ reporting_is_quiet(const struct ocf_ctx *ctx)
     const char *text = ocf_entry_get(ctx, SEEN_KEY, &seen) ? buf_str(&seen) : "";
     char f[FIELDS_MAX][FIELD_MAX];
     char xpath[2048];
-    const char *const argv[] = {"cibadmin", "--query", "--xpath", xpath, NULL};
+    const char *const argv[] = {"cibadmin", "--query", "--xpath", xpath, nullptr};
     uint64_t next_s = 0;
 
     if (fields_next_line(&text, f) != N_FIELDS || !parse_number(f[NEXT], &next_s) ||
@@ -72,7 +72,7 @@ reporting_is_quiet(const struct ocf_ctx *ctx)
     }
     (void)snprintf(xpath, sizeof(xpath), QUIET, f[ADMIN_EPOCH], f[EPOCH], f[EVENTS], f[REQUEST],
                    reporting_own_name());
-    return cib_ask(argv, deadline_cap(ctx->deadline, RESERVE_MS), NULL, NULL) == 0;
+    return cib_ask(argv, deadline_cap(ctx->deadline, RESERVE_MS), nullptr, nullptr) == 0;
 }
 
 void
@@ -111,7 +111,7 @@ renew_and_publish(struct ocf_ctx *ctx, const struct cib *c, bool is_for_all, str
     OCF_BUF struct buf seen = BUF_INIT(CACHE_ENTRY_MAX);
     OCF_BUF struct buf text = BUF_INIT(CACHE_ENTRY_MAX);
     bool has_news = renewal_run(&renewal, r) || !ocf_entry_get(ctx, SEEN_KEY, &seen);
-    struct err e = {0};
+    struct err e = {};
 
     report_write(r, &text);
     ocf_entry_put(ctx, REPORT_KEY, &text);
@@ -125,12 +125,12 @@ bool
 reporting_renew(struct ocf_ctx *ctx, bool is_for_all, struct err *why)
 {
     OCF_BUF struct buf text = BUF_INIT(CACHE_ENTRY_MAX);
-    OCF_REPORT struct report r = {0};
-    OCF_CIB struct cib c = {0};
+    OCF_REPORT struct report r = {};
+    OCF_CIB struct cib c = {};
     bool has_report = ocf_entry_get(ctx, REPORT_KEY, &text) && report_parse(buf_str(&text), &r);
     bool is_published = true;
     bool is_settled = false;
-    struct err e = {0};
+    struct err e = {};
 
     if (cib_read_all(ctx->deadline, &c, &e) < 0) {
         log_info("no resource was checked: %s", e.text);
@@ -168,6 +168,6 @@ reporting_withdraw(const struct ocf_ctx *ctx)
 
     /* The stored report stays, because it has the failures on this node. */
     ocf_entry_drop(ctx, SEEN_KEY);
-    node_attribute_try(REPORT_ATTRIBUTE, NULL, d);
+    node_attribute_try(REPORT_ATTRIBUTE, nullptr, d);
     readiness_forget(reporting_own_name(), d);
 }

@@ -3,9 +3,9 @@
 #include "standby_readiness.h"
 
 #include "base/log.h"
-#include "check/finding_text.h"
 #include "cluster/node_attribute.h"
 #include "cluster/rules.h"
+#include "findings/finding_text.h"
 
 #include <stdio.h>
 
@@ -34,13 +34,13 @@ show(const struct cib *c, const char *node, const char *prefix, const char *reso
 {
     const char *before = shown(c, node, prefix, resource);
     char name[NODE_ATTRIBUTE_MAX];
-    struct err e = {0};
+    struct err e = {};
 
-    if (before == NULL || value == NULL ? before == value : strcmp(before, value) == 0) {
+    if (before == nullptr || value == nullptr ? before == value : strcmp(before, value) == 0) {
         return;
     }
     (void)snprintf(name, sizeof(name), "%s%s", prefix, resource);
-    if (node_attribute_write(name, value, before == NULL, d, &e) < 0) {
+    if (node_attribute_write(name, value, before == nullptr, d, &e) < 0) {
         log_warning("%s", e.text);
     }
 }
@@ -50,7 +50,7 @@ readiness_is_refused(const struct cib *c, const char *node, const char *resource
 {
     const char *ready = shown(c, node, READY, resource);
 
-    return ready != NULL && ready[0] == '0' && shown(c, node, CAN_START, resource) == NULL;
+    return ready != nullptr && ready[0] == '0' && shown(c, node, CAN_START, resource) == nullptr;
 }
 
 /* Delete the attributes of the resources that the report does not have. */
@@ -59,12 +59,12 @@ forget_others(const struct cib *c, const char *node, const struct report *r, str
 {
     OCF_FREE const struct xml_node **pairs = xml_select_all(c->status, ATTRIBUTES, node);
 
-    for (size_t i = 0; pairs[i] != NULL && deadline_left_ms(d) > 0; i++) {
+    for (size_t i = 0; pairs[i] != nullptr && deadline_left_ms(d) > 0; i++) {
         const char *resource = cib_attribute(pairs[i], "name") + strlen(READY);
 
-        if (report_find(r, PART_RESOURCE, resource) == NULL) {
-            show(c, node, READY, resource, NULL, d);
-            show(c, node, CAN_START, resource, NULL, d);
+        if (report_find(r, PART_RESOURCE, resource) == nullptr) {
+            show(c, node, READY, resource, nullptr, d);
+            show(c, node, CAN_START, resource, nullptr, d);
         }
     }
 }
@@ -85,33 +85,33 @@ readiness_show(const struct cib *c, const char *node, const struct report *r, st
 {
     const struct report_part *fencing = report_find(r, PART_FENCING, "");
     const struct finding *of_fencing =
-        fencing == NULL ? NULL : findings_worst_exit(&fencing->findings);
+        fencing == nullptr ? nullptr : findings_worst_exit(&fencing->findings);
     bool is_ready = true;
 
     forget_others(c, node, r, d);
     for (const struct report_part *p = r->parts; p < r->parts + r->n; p++) {
         const struct finding *own = findings_worst_exit(&p->findings);
-        const struct finding *f = own != NULL ? own : of_fencing;
+        const struct finding *f = own != nullptr ? own : of_fencing;
         char reason[EXIT_REASON_MAX + 1];
         char value[EXIT_REASON_MAX + 8] = "1";
 
         /* A good result that waits for its renewal must not make the node ready. */
-        if (p->kind != PART_RESOURCE || p->at_s == 0 || (p->is_due && f == NULL) ||
+        if (p->kind != PART_RESOURCE || p->at_s == 0 || (p->is_due && f == nullptr) ||
             (p->findings.n == 1 && finding_is(&p->findings.items[0], "validation-not-run"))) {
             continue;
         }
-        if (f != NULL) {
+        if (f != nullptr) {
             finding_reason(f, reason);
             (void)snprintf(value, sizeof(value), "0: %s", reason);
         }
-        if (own != NULL && !readiness_is_refused(c, node, p->resource)) {
+        if (own != nullptr && !readiness_is_refused(c, node, p->resource)) {
             log_warning("this node could not take over %s: %s", p->resource, reason);
         }
-        if (f != NULL && is_ready && !rules_exclude(c, p->resource, node)) {
+        if (f != nullptr && is_ready && !rules_exclude(c, p->resource, node)) {
             explain(p->resource, f, why);
             is_ready = false;
         }
-        show(c, node, CAN_START, p->resource, f != NULL && own == NULL ? "1" : NULL, d);
+        show(c, node, CAN_START, p->resource, f != nullptr && own == nullptr ? "1" : nullptr, d);
         show(c, node, READY, p->resource, value, d);
     }
     return is_ready;
@@ -120,12 +120,12 @@ readiness_show(const struct cib *c, const char *node, const struct report *r, st
 void
 readiness_forget(const char *node, struct deadline d)
 {
-    OCF_CIB struct cib c = {0};
-    struct err e = {0};
+    OCF_CIB struct cib c = {};
+    struct err e = {};
 
     if (cib_read_all(d, &c, &e) < 0) {
         log_info("the attributes " READY "* are not deleted: %s", e.text);
         return;
     }
-    forget_others(&c, node, NULL, d);
+    forget_others(&c, node, nullptr, d);
 }

@@ -14,11 +14,11 @@
 #include <stdio.h>
 #include <sys/param.h>
 
-#define LOOK_MS 5000  /* time limit for a query to the IPsec daemon */
-#define UP_MS   10000 /* time limit for initiating or terminating the connection */
+constexpr int LOOK_MS = 5000; /* time limit for a query to the IPsec daemon */
+constexpr int UP_MS = 10000;  /* time limit for initiating or terminating the connection */
 
-#define ICMP_HEADER 8  /* bytes */
-#define TCP_HEADER  20 /* bytes */
+constexpr int ICMP_HEADER = 8; /* bytes */
+constexpr int TCP_HEADER = 20; /* bytes */
 
 /* Keys in the node's state directory. Never change them, because they must survive an upgrade. */
 #define DOWN_SINCE  "tunnel-down"
@@ -94,7 +94,7 @@ static const struct param rows[] = {
                   "node attribute becomes 0. Longer than two intervals of the monitor.",
                   "トンネルが切れている間、監視のたびに接続し直します。この時間を過ぎても復旧"
                   "しなければ、ノード属性を 0 にします。監視間隔の 2 倍より長くします。"}},
-    {0},
+    {},
 };
 
 static int
@@ -115,7 +115,7 @@ find_connection(const struct ocf_ctx *ctx, struct connection *ret, struct err *e
 
     *ret = (struct connection){.name = p->connection};
     (void)snprintf(ret->child, sizeof(ret->child), "%s",
-                   p->child == NULL ? p->connection : p->child);
+                   p->child == nullptr ? p->connection : p->child);
     return ipsec_find_connection(ret, deadline_cap(ctx->deadline, LOOK_MS), e);
 }
 
@@ -129,7 +129,7 @@ find_child(const struct ocf_ctx *ctx, struct connection *ret, struct err *e)
     const struct params *p = ctx->params;
 
     TRY(find_connection(ctx, ret, e));
-    if (p->child != NULL && strcmp(p->child, ret->child) != 0) {
+    if (p->child != nullptr && strcmp(p->child, ret->child) != 0) {
         (void)err_set(e, ERR_PARAM_LOCAL, "child=\"%s\": connection %s has no such child", p->child,
                       p->connection);
         return err_advise(e, "set child=%s, or correct swanctl.conf", ret->child);
@@ -176,7 +176,7 @@ static int
 check_tunnel(const struct ocf_ctx *ctx, const struct connection *c, struct err *why)
 {
     const struct params *p = ctx->params;
-    struct err e = {0};
+    struct err e = {};
     uint64_t ago_ms = 0;
     int answers = 0;
 
@@ -213,7 +213,7 @@ static bool
 repair(const struct ocf_ctx *ctx, const struct connection *c)
 {
     const struct params *p = ctx->params;
-    struct err e = {0};
+    struct err e = {};
 
     if (!ocf_may_change(ctx)) {
         return false;
@@ -224,7 +224,7 @@ repair(const struct ocf_ctx *ctx, const struct connection *c)
                           &e) < 0) {
         log_info("%s", e.text);
     }
-    if (c->daemon->change(c, IPSEC_INITIATE, NULL, deadline_cap(ctx->deadline, UP_MS), &e) < 0) {
+    if (c->daemon->change(c, IPSEC_INITIATE, nullptr, deadline_cap(ctx->deadline, UP_MS), &e) < 0) {
         log_warning("%s", e.text);
         return false;
     }
@@ -239,7 +239,7 @@ advise_on_peer(const struct ocf_ctx *ctx, struct err *why)
     struct err ignored;
     int answers = peer->family == 0
                       ? -ERR_NOT_FOUND
-                      : answers_ping(peer, &(struct addr){0}, 0, ctx->deadline, &ignored);
+                      : answers_ping(peer, &(struct addr){}, 0, ctx->deadline, &ignored);
 
     if (answers < 0) {
         (void)err_advise(why, "check the other gateway, then UDP 500 and 4500");
@@ -311,16 +311,15 @@ probe(struct ocf_ctx *ctx, struct ocf_probe *ret)
  * Later monitors initiate the connection again.
  */
 static enum ocf_acquired
-acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
+acquire(struct ocf_ctx *ctx, bool, struct err *e)
 {
-    struct err why = {0};
+    struct err why = {};
     struct connection c;
 
-    (void)rewrite;
     if (find_child(ctx, &c, e) == -ERR_PARAM_LOCAL || active_marker_set(ctx, e) < 0) {
         return OCF_ACQUIRE_FAILED;
     }
-    *e = (struct err){0};
+    *e = (struct err){};
     if (supervise(ctx, 0, &why) != OCF_ACTIVE) {
         log_warning("start: the tunnel is down: %s", MESSAGE(&why));
     }
@@ -328,23 +327,22 @@ acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
 }
 
 static int
-release_local(struct ocf_ctx *ctx, struct err *e)
+release_local(struct ocf_ctx *ctx, struct err *)
 {
     const struct params *p = ctx->params;
     struct connection c;
-    struct err ignored = {0};
+    struct err ignored = {};
 
-    (void)e;
     ocf_entry_drop(ctx, DOWN_SINCE);
     ocf_entry_drop(ctx, PING_WORKED);
     active_marker_remove(ctx);
-    if (p->connection == NULL) { /* a stop runs even if the parameters are invalid */
+    if (p->connection == nullptr) { /* a stop runs even if the parameters are invalid */
         return 0;
     }
-    set_attribute(ctx, NULL);
+    set_attribute(ctx, nullptr);
     if (find_child(ctx, &c, &ignored) == 0 &&
-        c.daemon->change(&c, IPSEC_TERMINATE, NULL, deadline_cap(ctx->deadline, UP_MS), &ignored) <
-            0) {
+        c.daemon->change(&c, IPSEC_TERMINATE, nullptr, deadline_cap(ctx->deadline, UP_MS),
+                         &ignored) < 0) {
         ocf_warn(ctx, "stopped, but the tunnel may still be up", &ignored);
     }
     return 0;
@@ -365,7 +363,7 @@ check_large_packets(struct ocf_ctx *ctx)
     const struct params *p = ctx->params;
     unsigned ip_header = p->ping_target.family == AF_INET ? 20 : 40;
     unsigned size = 0;
-    struct err e = {0};
+    struct err e = {};
     int answers = 0;
 
     for (size_t i = 0; answers == 0 && i < ARRAY_LEN(sizes); i++) {
@@ -394,7 +392,7 @@ static void
 preflight(struct ocf_ctx *ctx)
 {
     const struct params *p = ctx->params;
-    struct err e = {0};
+    struct err e = {};
     struct connection c;
     bool answers = find_child(ctx, &c, &e) == 0 && check_tunnel(ctx, &c, &e) > 0;
 
@@ -408,7 +406,7 @@ preflight(struct ocf_ctx *ctx)
 int
 main(int argc, char **argv)
 {
-    static const struct param_table tables[] = {{rows, 0}, {0}};
+    static const struct param_table tables[] = {{rows, 0}, {}};
     static const struct metadata_action actions[] = {
         {.name = "start", .timeout_s = 60},
         {.name = "stop", .timeout_s = 30},
@@ -416,7 +414,7 @@ main(int argc, char **argv)
         {.name = "reload-agent", .timeout_s = 60},
         {.name = "validate-all", .timeout_s = 30},
         {.name = "meta-data", .timeout_s = 5},
-        {0},
+        {},
     };
     static const struct ocf_agent agent = {
         .metadata = {.name = "ipsec-tunnel",

@@ -10,8 +10,8 @@
 
 #include <stdio.h>
 
-#define OUTPUT_MAX 262144
-#define PART_MAX   160
+constexpr int OUTPUT_MAX = 262144;
+constexpr int PART_MAX = 160;
 
 /*
  * Find the line of the output that says what failed: the first line that contains "failed: ",
@@ -23,7 +23,7 @@ find_reason(const char *output)
     const char *found = strstr(output, "failed: ");
     const char *line = output;
 
-    found = found != NULL ? found : strstr(output, "Error");
+    found = found != nullptr ? found : strstr(output, "Error");
     for (const char *c = output; *c != '\0' && c != found; c++) {
         line = *c == '\n' && c[1] != '\0' ? c + 1 : line;
     }
@@ -34,8 +34,8 @@ find_reason(const char *output)
 static int
 run_command(const char *const argv[], struct deadline d, struct buf *output, struct err *e)
 {
-    int rc = program_run(argv, NULL, d, output, e);
-    const char *reason = NULL;
+    int rc = program_run(argv, nullptr, d, output, e);
+    const char *reason = nullptr;
 
     if (rc <= 0) {
         return rc;
@@ -56,20 +56,20 @@ run_command(const char *const argv[], struct deadline d, struct buf *output, str
 static bool
 strongswan_knows(const char *connections, struct connection *c)
 {
-    OCF_FREE char *line = NULL;
-    const char *found = NULL;
+    OCF_FREE char *line = nullptr;
+    const char *found = nullptr;
     char text[256];
 
     (void)snprintf(text, sizeof(text), "event {%s {", c->name);
     found = strstr(connections, text);
-    if (found == NULL) {
+    if (found == nullptr) {
         return false;
     }
     line = must_have(strndup(found, strcspn(found, "\n")));
     found = strstr(line, "children {");
     /* Fall back to the first child unless c->child names one of the later ones. */
     (void)snprintf(text, sizeof(text), " %s {mode=", c->child);
-    if (found != NULL && strstr(found, text) == NULL) {
+    if (found != nullptr && strstr(found, text) == nullptr) {
         (void)!sscanf(found, "children {%128[^ }]", c->child);
     }
     return true;
@@ -84,19 +84,19 @@ static int
 count_sas(const struct connection *c, struct deadline d, int *others, struct err *e)
 {
     static const char begin[] = "{name=";
-    const char *const argv[] = {"swanctl", "--list-sas", "--raw", "--ike", c->name, NULL};
+    const char *const argv[] = {"swanctl", "--list-sas", "--raw", "--ike", c->name, nullptr};
     OCF_BUF struct buf output = BUF_INIT(OUTPUT_MAX);
-    const char *next = NULL;
+    const char *next = nullptr;
     int n = 0;
 
     TRY(run_command(argv, d, &output, e));
-    for (const char *sa = strstr(buf_str(&output), begin); sa != NULL; sa = next) {
+    for (const char *sa = strstr(buf_str(&output), begin); sa != nullptr; sa = next) {
         const char *name = sa + strlen(begin);
         const char *state = strstr(name, " state=");
         bool own = text_begins_with(name, c->child) && name[strlen(c->child)] == ' ';
 
         next = strstr(name, begin);
-        if (state != NULL && (next == NULL || state < next) &&
+        if (state != nullptr && (next == nullptr || state < next) &&
             (text_begins_with(state, " state=INSTALLED") ||
              text_begins_with(state, " state=REKEYING"))) {
             *(own ? &n : others) += 1;
@@ -126,7 +126,7 @@ change_child(const char *command, const struct connection *c, struct deadline d,
     unsigned long long left_s = deadline_left_ms(d) / MS_PER_S;
     char timeout[24];
     const char *const argv[] = {"swanctl", command,     "--ike", c->name, "--child",
-                                c->child,  "--timeout", timeout, NULL};
+                                c->child,  "--timeout", timeout, nullptr};
     OCF_BUF struct buf output = BUF_INIT(OUTPUT_MAX);
 
     (void)snprintf(timeout, sizeof(timeout), "%llu", left_s == 0 ? 1 : left_s);
@@ -142,7 +142,7 @@ static int
 strongswan_change(const struct connection *c, enum ipsec_change change, const struct addr *target,
                   struct deadline d, struct err *e)
 {
-    const char *const all[] = {"swanctl", "--terminate", "--force", "--ike", c->name, NULL};
+    const char *const all[] = {"swanctl", "--terminate", "--force", "--ike", c->name, nullptr};
     OCF_BUF struct buf output = BUF_INIT(OUTPUT_MAX);
     int others = 0;
     int n = 0;
@@ -170,8 +170,8 @@ const struct ipsec_daemon ipsec_strongswan = {.check = strongswan_check,
 static int
 whack(const char *command, const char *part, struct deadline d, struct buf *ret, struct err *e)
 {
-    const char *const argv[] = {"ipsec", "whack", command, part == NULL ? NULL : "--name",
-                                part,    NULL};
+    const char *const argv[] = {"ipsec", "whack", command, part == nullptr ? nullptr : "--name",
+                                part,    nullptr};
 
     buf_done(ret);
     return run_command(argv, d, ret, e);
@@ -186,10 +186,10 @@ static bool
 leads_to(const char *side, const struct addr *target)
 {
     const char *subnet = strstr(side, "===");
-    struct addr network = {0};
+    struct addr network = {};
     char text[64];
 
-    return subnet == NULL || sscanf(subnet, "===%63[^;]", text) != 1 ||
+    return subnet == nullptr || sscanf(subnet, "===%63[^;]", text) != 1 ||
            !addr_parse_cidr(text, &network) || addr_contains(&network, target);
 }
 
@@ -207,14 +207,14 @@ leads_to(const char *side, const struct addr *target)
 static bool
 next_part(char **lines, const char *name, const struct addr *target, char ret[PART_MAX])
 {
-    for (const char *line = strsep(lines, "\n"); line != NULL; line = strsep(lines, "\n")) {
+    for (const char *line = strsep(lines, "\n"); line != nullptr; line = strsep(lines, "\n")) {
         const char *other_side = strstr(line, "...");
         const char *quoted_name = line + strspn(line, "0 ");
 
-        if (other_side != NULL && sscanf(quoted_name, "\"%159[^\"]", ret) == 1 &&
+        if (other_side != nullptr && sscanf(quoted_name, "\"%159[^\"]", ret) == 1 &&
             text_begins_with(ret, name) &&
             (ret[strlen(name)] == '\0' || ret[strlen(name)] == '/') &&
-            (target == NULL || leads_to(other_side, target))) {
+            (target == nullptr || leads_to(other_side, target))) {
             return true;
         }
     }
@@ -232,7 +232,7 @@ has_sa(const struct buf *traffic, const char *part)
     char quoted[PART_MAX + 2];
 
     (void)snprintf(quoted, sizeof(quoted), "\"%s\"", part);
-    return strstr(buf_str(traffic), quoted) != NULL;
+    return strstr(buf_str(traffic), quoted) != nullptr;
 }
 
 static int
@@ -242,9 +242,9 @@ libreswan_check(const struct connection *c, struct deadline d, struct err *e)
     OCF_BUF struct buf traffic = BUF_INIT(OUTPUT_MAX);
     char part[PART_MAX];
 
-    TRY(whack("--status", NULL, d, &status, e));
-    TRY(whack("--trafficstatus", NULL, d, &traffic, e));
-    for (char *lines = status.data; next_part(&lines, c->name, NULL, part);) {
+    TRY(whack("--status", nullptr, d, &status, e));
+    TRY(whack("--trafficstatus", nullptr, d, &traffic, e));
+    for (char *lines = status.data; next_part(&lines, c->name, nullptr, part);) {
         if (!has_sa(&traffic, part)) {
             return err_set(e, ERR_CONNECT, "%s has no IPsec SA", part);
         }
@@ -261,12 +261,12 @@ change_part(const char *part, bool up, struct deadline d, struct err *e)
 {
     const char *command = up ? "--initiate" : "--terminate";
     OCF_BUF struct buf output = BUF_INIT(OUTPUT_MAX);
-    struct err why = {0};
+    struct err why = {};
 
     if (whack(command, part, d, &output, &why) == 0) {
         (void)err_set(&why, ERR_CONNECT, "ipsec whack %s: no effect", command);
     }
-    TRY(whack("--trafficstatus", NULL, d, &output, e));
+    TRY(whack("--trafficstatus", nullptr, d, &output, e));
     if (has_sa(&output, part) == up) {
         return 0;
     }
@@ -285,8 +285,8 @@ libreswan_change(const struct connection *c, enum ipsec_change change, const str
     char part[PART_MAX];
     int rc = 0;
 
-    TRY(whack("--status", NULL, d, &status, e));
-    TRY(whack("--trafficstatus", NULL, d, &traffic, e));
+    TRY(whack("--status", nullptr, d, &status, e));
+    TRY(whack("--trafficstatus", nullptr, d, &traffic, e));
     for (char *lines = status.data; next_part(&lines, c->name, target, part);) {
         if (has_sa(&traffic, part) != up && change_part(part, up, d, e) < 0) {
             rc = e->code;
@@ -309,9 +309,9 @@ report_unknown(const struct connection *c, const char *daemon, const char *load,
 int
 ipsec_find_connection(struct connection *c, struct deadline d, struct err *e)
 {
-    const char *const argv[] = {"swanctl", "--list-conns", "--raw", NULL};
+    const char *const argv[] = {"swanctl", "--list-conns", "--raw", nullptr};
     OCF_BUF struct buf output = BUF_INIT(OUTPUT_MAX);
-    struct err why = {0};
+    struct err why = {};
     char part[PART_MAX];
 
     if (run_command(argv, d, &output, &why) == 0) {
@@ -320,11 +320,11 @@ ipsec_find_connection(struct connection *c, struct deadline d, struct err *e)
                    ? 0
                    : report_unknown(c, "strongSwan", "swanctl --load-all", e);
     }
-    if (why.code != -ERR_CANCELLED && whack("--status", NULL, d, &output, &why) == 0) {
+    if (why.code != -ERR_CANCELLED && whack("--status", nullptr, d, &output, &why) == 0) {
         char *lines = output.data;
 
         c->daemon = &ipsec_libreswan;
-        return next_part(&lines, c->name, NULL, part)
+        return next_part(&lines, c->name, nullptr, part)
                    ? 0
                    : report_unknown(c, "Libreswan", "ipsec auto --add", e);
     }

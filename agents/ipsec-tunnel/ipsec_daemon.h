@@ -6,7 +6,7 @@
 #include "base/deadline.h"
 #include "base/error.h"
 
-#define CONNECTION_NAME_MAX 129
+constexpr int CONNECTION_NAME_MAX = 129;
 
 /*
  * The IPsec connection that a resource supervises. With strongSwan, the resource supervises one

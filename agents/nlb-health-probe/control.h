@@ -25,18 +25,18 @@
  * The listener may have been started by another version of the agent. So the format of the request
  * must never change, and the answer has a version number.
  */
-#define CONTROL_MAGIC 0x70726231U /* value of the first field of each request */
+constexpr unsigned CONTROL_MAGIC = 0x70726231U; /* value of the first field of each request */
 
 /* Version of the answer. Increase the version if struct control_status changes. */
-#define CONTROL_VERSION 1U
+constexpr unsigned CONTROL_VERSION = 1U;
 
-#define CONTROL_NAME_MAX 108 /* size of sun_path in struct sockaddr_un */
+constexpr int CONTROL_NAME_MAX = 108; /* size of sun_path in struct sockaddr_un */
 
 /*
  * File mode of the control socket. The mode has no effect on access. When the agent searches /proc
  * for the listener, it recognizes a control socket by this mode.
  */
-#define CONTROL_MODE 0600
+constexpr int CONTROL_MODE = 0600;
 
 enum control_command { CONTROL_STATUS = 1, CONTROL_DRAIN };
 

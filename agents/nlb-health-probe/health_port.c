@@ -13,12 +13,12 @@
 #include <poll.h>
 #include <sys/wait.h>
 
-#define CHECK_MS 5000  /* how long to wait for the listener to answer */
-#define START_MS 20000 /* how long to wait for a new listener to answer */
-#define EXIT_MS  500   /* how long to wait for a failed listener to exit by itself */
-#define END_MS   3000  /* part of the stop timeout that is reserved for ending the listener */
+constexpr int CHECK_MS = 5000;  /* how long to wait for the listener to answer */
+constexpr int START_MS = 20000; /* how long to wait for a new listener to answer */
+constexpr int EXIT_MS = 500;    /* how long to wait for a failed listener to exit by itself */
+constexpr int END_MS = 3000; /* part of the stop timeout that is reserved for ending the listener */
 
-_Static_assert(PARAM_LIST_MAX <= LISTENER_PORTS_MAX, "one socket for each address");
+static_assert(PARAM_LIST_MAX <= LISTENER_PORTS_MAX, "one socket for each address");
 
 /*
  * Return the number of ports to open. If the parameter `bind` is not set, one port is opened for
@@ -34,7 +34,7 @@ count_ports(const struct params *p)
 static const char *
 http_path(const struct params *p)
 {
-    return p->protocol == PROTOCOL_HTTP ? p->path : NULL;
+    return p->protocol == PROTOCOL_HTTP ? p->path : nullptr;
 }
 
 /*
@@ -118,8 +118,8 @@ health_port_state(struct ocf_ctx *ctx, struct control_status *ret, struct err *w
 static int
 drain(const struct ocf_ctx *ctx, uint64_t drain_ms, const struct listener_process *listener)
 {
-    struct control_status status = {0};
-    struct err warning = {0};
+    struct control_status status = {};
+    struct err warning = {};
     uint64_t left_ms = 0;
     uint64_t wait_ms = 0;
     int rc = control_ask(listener->control_fd, CONTROL_DRAIN, deadline_cap(ctx->deadline, CHECK_MS),
@@ -204,7 +204,7 @@ spawn_on_ports(const struct ocf_ctx *ctx, struct listener_process *ret, struct e
 static int
 end_failed_listener(struct deadline d, const struct listener_process *listener, struct err *e)
 {
-    siginfo_t how = {0};
+    siginfo_t how = {};
 
     d.cancel_fd = -1; /* end the listener even if a signal has cancelled the action */
     if (deadline_poll(deadline_cap(d, EXIT_MS), listener->pidfd, POLLIN) == 0) {
@@ -212,7 +212,7 @@ end_failed_listener(struct deadline d, const struct listener_process *listener, 
         return err_set(e, ERR_SYSTEM, "the listener exited at once: %s %d",
                        how.si_code == CLD_EXITED ? "exit code" : "signal", how.si_status);
     }
-    if (listener_end(listener, deadline_cap(d, END_MS), NULL) < 0) {
+    if (listener_end(listener, deadline_cap(d, END_MS), nullptr) < 0) {
         log_error("process %d does not exit", (int)listener->pid);
     }
     return e->code;
@@ -240,7 +240,7 @@ health_port_preflight(struct ocf_ctx *ctx)
 {
     const struct params *p = ctx->params;
     struct control_status status;
-    struct err e = {0};
+    struct err e = {};
 
     if (health_port_state(ctx, &status, &e) != OCF_INACTIVE) {
         ocf_finding_of(ctx, "the listener runs on this node", &e);

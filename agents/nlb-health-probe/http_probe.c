@@ -8,8 +8,8 @@
 #include <ctype.h>
 #include <stdio.h>
 
-#define PROXY_SIGNATURE_LEN 12
-#define PROXY_FIXED_LEN     16 /* length of a proxy protocol header without its addresses */
+constexpr int PROXY_SIGNATURE_LEN = 12;
+constexpr int PROXY_FIXED_LEN = 16; /* length of a proxy protocol header without its addresses */
 
 static const char proxy_signature[] = "\r\n\r\n\0\r\nQUIT\n";
 
@@ -63,7 +63,7 @@ status_of_request(const char *text, size_t len, const char *path, bool *ret_head
         }
     }
     /* A request ends with an empty line. Lines may end with LF instead of CR LF. */
-    if (memmem(text, len, "\n\r\n", 3) == NULL && memmem(text, len, "\n\n", 2) == NULL) {
+    if (memmem(text, len, "\n\r\n", 3) == nullptr && memmem(text, len, "\n\n", 2) == nullptr) {
         return 0;
     }
     *ret_head_only = line[0] == 'H';
@@ -78,7 +78,7 @@ http_probe_status(const char *text, size_t len, const char *path, bool *ret_head
 
     *ret_head_only = false;
     if (may_begin_with(text, len, proxy_signature, PROXY_SIGNATURE_LEN)) {
-        const unsigned char *field = NULL;
+        const unsigned char *field = nullptr;
 
         if (len < PROXY_FIXED_LEN) {
             return 0;

@@ -10,8 +10,8 @@
  * Maximum number of bytes that are read from a client. The proxy protocol header and the HTTP
  * request together must fit into this size.
  */
-#define HTTP_PROBE_HEAD_MAX   2048
-#define HTTP_PROBE_ANSWER_MAX 256
+constexpr int HTTP_PROBE_HEAD_MAX = 2048;
+constexpr int HTTP_PROBE_ANSWER_MAX = 256;
 
 /*!
  * \brief Parse the bytes that a client has sent so far, and choose the HTTP status of the answer

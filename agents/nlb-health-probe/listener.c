@@ -25,18 +25,20 @@
 #include <sys/prctl.h>
 #include <sys/resource.h>
 
-#define CONNECTIONS_MAX 512 /* maximum number of open connections */
-#define ACCEPT_BATCH    64  /* maximum number of connections accepted in one turn of the loop */
-#define PAUSE_MS        100 /* how long to pause if accept4() lacks descriptors or memory */
-#define CLIENTS_MAX     8   /* maximum number of open connections to the control socket */
-#define NS_PER_MS       1000000ULL
-#define NOBODY          65534 /* uid and gid of the user "nobody", who owns no files */
+constexpr int CONNECTIONS_MAX = 512; /* maximum number of open connections */
+/* Maximum number of connections accepted in one turn of the loop. */
+constexpr int ACCEPT_BATCH = 64;
+constexpr int PAUSE_MS = 100;  /* how long to pause if accept4() lacks descriptors or memory */
+constexpr int CLIENTS_MAX = 8; /* maximum number of open connections to the control socket */
+constexpr uint64_t NS_PER_MS = 1000000;
+constexpr int NOBODY = 65534; /* uid and gid of the user "nobody", who owns no files */
 
 /* Time in which a client must send its whole request. */
 #ifdef FUZZING_BUILD_MODE_UNSAFE_FOR_PRODUCTION
-#define REQUEST_TIMEOUT_MS 3600000 /* long enough that a slow fuzzing run never times out */
+/* Long enough that a slow fuzzing run never times out. */
+constexpr int REQUEST_TIMEOUT_MS = 3600000;
 #else
-#define REQUEST_TIMEOUT_MS 5000
+constexpr int REQUEST_TIMEOUT_MS = 5000;
 #endif
 
 /* An HTTP connection whose client has not sent the complete request yet. */
@@ -65,7 +67,7 @@ static struct {
 static uint64_t
 now_ms(void)
 {
-    return clock_system.mono_ms(NULL);
+    return clock_system.mono_ms(nullptr);
 }
 
 /*
@@ -96,7 +98,7 @@ oldest_connection(void)
             return c;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static void
@@ -132,12 +134,11 @@ answer(struct connection *c, int status, bool head_only)
 
 /* Do a single read on a connection, and answer the request if it is complete. */
 static int32_t
-on_readable(int32_t fd, int32_t revents, void *data)
+on_readable(int32_t fd, int32_t, void *data)
 {
     struct connection *c = data;
     ssize_t n = recv(fd, c->text + c->len, sizeof(c->text) - c->len, 0);
 
-    (void)revents;
     if (n > 0) {
         bool head_only = false;
         int status = 0;
@@ -180,15 +181,15 @@ open_connection(int fd, bool own)
 static void
 expire_connections(void *data)
 {
-    struct connection *oldest = NULL;
+    struct connection *oldest = nullptr;
     qb_loop_timer_handle timer = 0;
     uint64_t now = now_ms();
     uint64_t wait_ms = 0;
 
-    while ((oldest = oldest_connection()) != NULL && oldest->expires_ms <= now) {
+    while ((oldest = oldest_connection()) != nullptr && oldest->expires_ms <= now) {
         drop_connection(oldest);
     }
-    wait_ms = oldest == NULL ? REQUEST_TIMEOUT_MS : oldest->expires_ms - now;
+    wait_ms = oldest == nullptr ? REQUEST_TIMEOUT_MS : oldest->expires_ms - now;
     (void)qb_loop_timer_add(listener.loop, QB_LOOP_HIGH, wait_ms * NS_PER_MS, data,
                             expire_connections, &timer);
 }
@@ -209,8 +210,8 @@ accept_connection(int fd, struct sockaddr_in6 *ret_peer)
     if (new_fd < 0 && (errno == EMFILE || errno == ENFILE || errno == ENOBUFS || errno == ENOMEM)) {
         struct connection *oldest = oldest_connection();
 
-        if (oldest == NULL) {
-            (void)poll(NULL, 0, PAUSE_MS);
+        if (oldest == nullptr) {
+            (void)poll(nullptr, 0, PAUSE_MS);
         } else {
             drop_connection(oldest);
         }
@@ -222,7 +223,7 @@ accept_connection(int fd, struct sockaddr_in6 *ret_peer)
 static bool
 is_own(int fd, const struct sockaddr_in6 *peer)
 {
-    struct sockaddr_in6 local = {0};
+    struct sockaddr_in6 local = {};
     socklen_t len = sizeof(local);
 
     if (getsockname(fd, (struct sockaddr *)&local, &len) < 0) {
@@ -237,19 +238,17 @@ is_own(int fd, const struct sockaddr_in6 *peer)
 }
 
 static int32_t
-on_health_check(int32_t port_fd, int32_t revents, void *data)
+on_health_check(int32_t port_fd, int32_t, void *)
 {
-    struct sockaddr_in6 peer = {0};
+    struct sockaddr_in6 peer = {};
     int fd = -1;
 
-    (void)revents;
-    (void)data;
     for (unsigned i = 0; i < ACCEPT_BATCH && (fd = accept_connection(port_fd, &peer)) >= 0; i++) {
         bool own = is_own(fd, &peer);
 
         listener.counts.accepted++;
         listener.counts.own += own;
-        if (listener.path != NULL) {
+        if (listener.path != nullptr) {
             open_connection(fd, own);
         } else {
             count_answer(true, own);
@@ -270,20 +269,18 @@ drain(void)
 {
     listener.counts.draining = 1;
     listener.draining_since_ms = now_ms();
-    for (int i = 0; listener.path == NULL && i < listener.n_ports; i++) {
+    for (int i = 0; listener.path == nullptr && i < listener.n_ports; i++) {
         (void)qb_loop_poll_del(listener.loop, LISTENER_FD_PORTS + i);
         (void)close(LISTENER_FD_PORTS + i);
     }
 }
 
 static int32_t
-on_request(int32_t fd, int32_t revents, void *data)
+on_request(int32_t fd, int32_t, void *)
 {
     struct control_status *counts = &listener.counts;
     uint32_t command = control_read_request(fd);
 
-    (void)revents;
-    (void)data;
     if (command == CONTROL_DRAIN && counts->draining == 0) {
         drain();
     }
@@ -298,12 +295,11 @@ on_request(int32_t fd, int32_t revents, void *data)
 }
 
 static int32_t
-on_client(int32_t control_fd, int32_t revents, void *data)
+on_client(int32_t control_fd, int32_t, void *data)
 {
     struct sockaddr_in6 ignored;
     int fd = accept_connection(control_fd, &ignored);
 
-    (void)revents;
     if (fd >= 0 && listener.n_clients < CLIENTS_MAX && control_peer(fd).uid == listener.agent_uid &&
         qb_loop_poll_add(listener.loop, QB_LOOP_HIGH, fd, POLLIN, data, on_request) == 0) {
         listener.n_clients++;
@@ -330,20 +326,21 @@ drop_privileges(void)
     if (setrlimit(RLIMIT_CORE, &none) < 0 || prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) < 0) {
         return false;
     }
-    return geteuid() != 0 || (setgroups(0, NULL) == 0 && setresgid(NOBODY, NOBODY, NOBODY) == 0 &&
-                              setresuid(NOBODY, NOBODY, NOBODY) == 0);
+    return geteuid() != 0 ||
+           (setgroups(0, nullptr) == 0 && setresgid(NOBODY, NOBODY, NOBODY) == 0 &&
+            setresuid(NOBODY, NOBODY, NOBODY) == 0);
 }
 
 static bool
 poll_sockets(void)
 {
     for (int i = 0; i < listener.n_ports; i++) {
-        if (qb_loop_poll_add(listener.loop, QB_LOOP_MED, LISTENER_FD_PORTS + i, POLLIN, NULL,
+        if (qb_loop_poll_add(listener.loop, QB_LOOP_MED, LISTENER_FD_PORTS + i, POLLIN, nullptr,
                              on_health_check) != 0) {
             return false;
         }
     }
-    return qb_loop_poll_add(listener.loop, QB_LOOP_HIGH, LISTENER_FD_CONTROL, POLLIN, NULL,
+    return qb_loop_poll_add(listener.loop, QB_LOOP_HIGH, LISTENER_FD_CONTROL, POLLIN, nullptr,
                             on_client) == 0;
 }
 
@@ -357,7 +354,7 @@ int
 listener_main(char *const *argv)
 {
     (void)prctl(PR_SET_NAME, LISTENER_NAME, 0, 0, 0);
-    listener.path = argv[2][0] == '\0' ? NULL : argv[2];
+    listener.path = argv[2][0] == '\0' ? nullptr : argv[2];
     listener.agent_uid = geteuid();
     listener.last_check_ms = now_ms();
     listener.counts.version = CONTROL_VERSION;
@@ -366,10 +363,10 @@ listener_main(char *const *argv)
         listener.n_ports++;
     }
     listener.loop = qb_loop_create();
-    if (listener.loop == NULL || !drop_privileges() || !poll_sockets()) {
+    if (listener.loop == nullptr || !drop_privileges() || !poll_sockets()) {
         return EXIT_FAILURE;
     }
-    expire_connections(NULL);
+    expire_connections(nullptr);
     qb_loop_run(listener.loop);
     return EXIT_SUCCESS;
 }

@@ -10,9 +10,10 @@
 #define LISTENER_NAME "probe-listener" /* argv[0] of the listener */
 
 /* The descriptors that the listener inherits. Descriptors 0 to 3 are /dev/null. */
-#define LISTENER_FD_CONTROL 4
-#define LISTENER_FD_PORTS   5 /* socket of the first port; further ports have 6, 7 and so on */
-#define LISTENER_PORTS_MAX  39
+constexpr int LISTENER_FD_CONTROL = 4;
+/* Socket of the first port; further ports have 6, 7 and so on. */
+constexpr int LISTENER_FD_PORTS = 5;
+constexpr int LISTENER_PORTS_MAX = 39;
 
 /* --- listener.c: the listener itself -------------------------------------------------------------
  */

@@ -33,7 +33,7 @@
 #include <sys/stat.h>
 #include <sys/syscall.h>
 
-#define GRACE_MS      2000 /* time between SIGTERM and SIGKILL */
+constexpr int GRACE_MS = 2000; /* time between SIGTERM and SIGKILL */
 #define SOCKET_PREFIX "@ocf-aws/"
 #define CONTROL_LINK  "fd/4" /* path of LISTENER_FD_CONTROL below /proc/PID */
 
@@ -97,7 +97,7 @@ place_fds(int *fds, int n)
 static void
 exec_listener(const char *instance, const char *path, int *fds, int n_fds, pid_t agent)
 {
-    static char *const no_environment[] = {NULL};
+    static char *const no_environment[] = {nullptr};
     sigset_t none;
 
     /*
@@ -110,12 +110,12 @@ exec_listener(const char *instance, const char *path, int *fds, int n_fds, pid_t
         _exit(126);
     }
     (void)sigemptyset(&none);
-    if (setsid() < 0 || chdir("/") < 0 || sigprocmask(SIG_SETMASK, &none, NULL) < 0 ||
+    if (setsid() < 0 || chdir("/") < 0 || sigprocmask(SIG_SETMASK, &none, nullptr) < 0 ||
         !place_fds(fds, n_fds)) {
         _exit(126);
     }
     /* Execute /proc/self/exe, because an upgrade may have replaced the program's file. */
-    (void)execle("/proc/self/exe", LISTENER_NAME, instance, path, NULL, no_environment);
+    (void)execle("/proc/self/exe", LISTENER_NAME, instance, path, nullptr, no_environment);
     _exit(127);
 }
 
@@ -137,7 +137,7 @@ listener_spawn(const char *instance, const char *path, const int *port_fds, size
     memcpy(&fds[LISTENER_FD_PORTS], port_fds, n_ports * sizeof(*port_fds));
     pid = fork();
     if (pid == 0) {
-        exec_listener(instance, path == NULL ? "" : path, fds, LISTENER_FD_PORTS + (int)n_ports,
+        exec_listener(instance, path == nullptr ? "" : path, fds, LISTENER_FD_PORTS + (int)n_ports,
                       agent);
     }
     if (pid < 0) {
@@ -246,13 +246,13 @@ static int
 find_in_proc(const char *instance, struct listener_process *ret, struct err *e)
 {
     DIR *proc = opendir("/proc");
-    const struct dirent *entry = NULL;
+    const struct dirent *entry = nullptr;
     int found = 0;
 
-    if (proc == NULL) {
+    if (proc == nullptr) {
         return err_set(e, ERR_SYSTEM, "cannot read /proc: %s", strerror(errno));
     }
-    while (found == 0 && (entry = readdir(proc)) != NULL) {
+    while (found == 0 && (entry = readdir(proc)) != nullptr) {
         found = open_if_listener(dirfd(proc), entry->d_name, instance, ret);
         if (found < 0 && (errno == ENOENT || errno == ESRCH || errno == EACCES || errno == EPERM)) {
             found = 0; /* the process has just ended, or it is hidden from the agent */
@@ -299,7 +299,8 @@ listener_end(const struct listener_process *p, struct deadline d, struct err *e)
     int rc = -ERR_TIMEOUT;
 
     for (size_t i = 0; i < ARRAY_LEN(signals) && rc == -ERR_TIMEOUT; i++) {
-        if (syscall(SYS_pidfd_send_signal, p->pidfd, signals[i], NULL, 0) < 0 && errno != ESRCH) {
+        if (syscall(SYS_pidfd_send_signal, p->pidfd, signals[i], nullptr, 0) < 0 &&
+            errno != ESRCH) {
             return err_set(e, ERR_SYSTEM, "cannot send signal %d to process %d: %s", signals[i],
                            (int)p->pid, strerror(errno));
         }

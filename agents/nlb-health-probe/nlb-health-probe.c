@@ -9,10 +9,11 @@
 #include "check/check.h"
 #include "health_port.h"
 #include "listener.h"
+#include "ocf/client.h"
 
-#define DEPTH_AWS 20
+constexpr int DEPTH_AWS = 20;
 /* Added to the suggested `drain`: a load balancer may use an unhealthy target for 40 s more. */
-#define DRAIN_SPARE_S 45
+constexpr int DRAIN_SPARE_S = 45;
 
 /*
  * Check whether a target is this node. The id of a target is an IP address or an instance id.
@@ -22,11 +23,11 @@ static int
 is_this_node(struct ocf_ctx *ctx, const struct elbv2_target *t, struct err *e)
 {
     OCF_BUF struct buf id = BUF_INIT(AWS_ID_MAX);
-    struct ec2_instance *node = NULL;
+    struct ec2_instance *node = nullptr;
     struct addr address;
 
     if (addr_parse(t->id, &address)) {
-        return netif_has_addr(&address, 0, NULL, e);
+        return netif_has_addr(&address, 0, nullptr, e);
     }
     TRY(ocf_ec2_instance(ctx, &node, e));
     TRY(instance_id(node, ctx->deadline, &id, e));
@@ -71,8 +72,8 @@ static enum ocf_state
 check_target_health(struct ocf_ctx *ctx, struct err *why)
 {
     const struct params *p = ctx->params;
-    OCF_CLEANUP(elbv2_targets_done) struct elbv2_targets targets = {0};
-    struct aws_session *session = NULL;
+    OCF_CLEANUP(elbv2_targets_done) struct elbv2_targets targets = {};
+    struct aws_session *session = nullptr;
     bool is_registered = false;
 
     if (ocf_aws(ctx, &session, why) < 0 ||
@@ -109,7 +110,7 @@ static void
 probe(struct ocf_ctx *ctx, struct ocf_probe *ret)
 {
     const struct params *p = ctx->params;
-    struct control_status status = {0};
+    struct control_status status = {};
 
     ret->state = health_port_state(ctx, &status, &ret->why);
     ret->local = ret->state == OCF_FAILED ? OCF_ACTIVE : ret->state;
@@ -122,15 +123,14 @@ probe(struct ocf_ctx *ctx, struct ocf_probe *ret)
         (void)err_advise(&ret->why, "check the target group, then the security group");
         ret->why.clients = CLIENTS_MAYBE_LOST;
         ret->state = OCF_DEGRADED;
-    } else if (ctx->depth >= DEPTH_AWS && p->target_group_arn != NULL) {
+    } else if (ctx->depth >= DEPTH_AWS && p->target_group_arn != nullptr) {
         ret->state = check_target_health(ctx, &ret->why);
     }
 }
 
 static enum ocf_acquired
-acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
+acquire(struct ocf_ctx *ctx, bool, struct err *e)
 {
-    (void)rewrite;
     return ocf_write_result(health_port_start(ctx, e));
 }
 
@@ -142,9 +142,9 @@ static void
 check_drain(struct ocf_ctx *ctx)
 {
     const struct params *p = ctx->params;
-    struct elbv2_health_check check = {0};
-    struct aws_session *session = NULL;
-    struct err e = {0};
+    struct elbv2_health_check check = {};
+    struct aws_session *session = nullptr;
+    struct err e = {};
     unsigned unhealthy_s = 0;
 
     if (ocf_aws(ctx, &session, &e) == 0) {
@@ -168,8 +168,8 @@ static void
 check_termination(struct ocf_ctx *ctx)
 {
     const struct params *p = ctx->params;
-    struct aws_session *session = NULL;
-    struct err e = {0};
+    struct aws_session *session = nullptr;
+    struct err e = {};
     int rc = ocf_aws(ctx, &session, &e);
 
     if (rc == 0) {
@@ -189,13 +189,13 @@ static void
 preflight(struct ocf_ctx *ctx)
 {
     const struct params *p = ctx->params;
-    struct err e = {0};
+    struct err e = {};
 
     health_port_preflight(ctx);
-    if (p->target_group_arn != NULL) {
+    if (p->target_group_arn != nullptr) {
         /* An unhealthy target is not a configuration error: the resource may be stopped. */
         if (check_target_health(ctx, &e) == OCF_DEGRADED && e.code == -ERR_CONFLICT) {
-            e = (struct err){0};
+            e = (struct err){};
         }
         ocf_finding_of(ctx, "elasticloadbalancing:DescribeTargetHealth", &e);
         if (p->drain_ms > 0) {
@@ -210,7 +210,7 @@ int
 main(int argc, char **argv)
 {
     static const struct param_table tables[] = {
-        {params_rows, 0}, {aws_params_rows, offsetof(struct params, aws)}, {0}};
+        {params_rows, 0}, {aws_params_rows, offsetof(struct params, aws)}, {}};
     static const struct ocf_agent agent = {
         .metadata =
             {.name = "nlb-health-probe",

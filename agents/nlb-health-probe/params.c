@@ -2,8 +2,9 @@
 /* Define the parameters of the agent, and check their values. */
 #include "health_port.h"
 
-#define PATH_MAX_LEN    255
-#define DRAIN_MARGIN_MS 5000 /* time that a stop needs in addition to the parameter `drain` */
+constexpr int PATH_MAX_LEN = 255;
+/* Time that a stop needs in addition to the parameter `drain`. */
+constexpr int DRAIN_MARGIN_MS = 5000;
 
 const struct param params_rows[] = {
     {.name = "port",
@@ -90,7 +91,7 @@ const struct param params_rows[] = {
                   "ターゲットグループの ARN。OCF_CHECK_LEVEL=20 の監視で、このノードが"
                   "正常と判定されているかを AWS に問い合わせます。省略時は AWS を呼び"
                   "出しません。"}},
-    {0},
+    {},
 };
 
 int
@@ -98,16 +99,17 @@ params_check(struct ocf_ctx *ctx, struct err *e)
 {
     const struct params *p = ctx->params;
     const struct metadata_action *stop = metadata_action(&ctx->agent->metadata, "stop");
-    struct err warning = {0};
+    struct err warning = {};
 
-    if (p->target_group_arn != NULL && (strncmp(p->target_group_arn, "arn:", 4) != 0 ||
-                                        strstr(p->target_group_arn, ":targetgroup/") == NULL)) {
+    if (p->target_group_arn != nullptr &&
+        (strncmp(p->target_group_arn, "arn:", 4) != 0 ||
+         strstr(p->target_group_arn, ":targetgroup/") == nullptr)) {
         return err_set(e, ERR_PARAM,
                        "target_group_arn=\"%.60s\": allowed is "
                        "arn:aws:elasticloadbalancing:REGION:ACCOUNT:targetgroup/NAME/ID",
                        p->target_group_arn);
     }
-    if (p->path[0] != '/' || strpbrk(p->path, " ?#") != NULL) {
+    if (p->path[0] != '/' || strpbrk(p->path, " ?#") != nullptr) {
         return err_set(e, ERR_PARAM, "path=\"%.60s\": allowed is /PATH without spaces, '?' and '#'",
                        p->path);
     }

@@ -9,11 +9,11 @@
 #include <poll.h>
 #include <stdio.h>
 
-#define BACKLOG       4096 /* the kernel reduces this value to net.core.somaxconn */
-#define SS_MS         1000
-#define SS_OUTPUT_MAX 4096
-#define REQUEST       "GET %s HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"
-#define STATUS_OK     "HTTP/1.1 200 "
+constexpr int BACKLOG = 4096; /* the kernel reduces this value to net.core.somaxconn */
+constexpr int SS_MS = 1000;
+constexpr int SS_OUTPUT_MAX = 4096;
+#define REQUEST   "GET %s HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"
+#define STATUS_OK "HTTP/1.1 200 "
 
 union socket_address {
     struct sockaddr any;
@@ -51,7 +51,7 @@ report_bind_error(const struct tcp_port *t, int error, struct err *e)
 {
     OCF_BUF struct buf output = BUF_INIT(SS_OUTPUT_MAX);
     char filter[32];
-    const char *const argv[] = {"ss", "-Hltnp", filter, NULL};
+    const char *const argv[] = {"ss", "-Hltnp", filter, nullptr};
     char name[16];
     char pid[16];
 
@@ -62,7 +62,8 @@ report_bind_error(const struct tcp_port *t, int error, struct err *e)
     }
     (void)snprintf(filter, sizeof(filter), "sport = :%u", t->port);
     if (error == EADDRINUSE &&
-        program_run(argv, NULL, deadline_in(&clock_system, NULL, SS_MS, -1), &output, e) == 0 &&
+        program_run(argv, nullptr, deadline_in(&clock_system, nullptr, SS_MS, -1), &output, e) ==
+            0 &&
         sscanf(buf_str(&output), "%*[^\"]\"%15[^\"]\",pid=%15[0-9]", name, pid) == 2) {
         return err_set(e, ERR_SYSTEM, "cannot listen on %s: %s, by %s (pid %s)", TCP_PORT_TEXT(t),
                        strerror(error), name, pid);
@@ -124,7 +125,7 @@ exchange(int fd, union socket_address address, const char *path, struct deadline
     if (connect(fd, &address.any, sizeof(address)) < 0 && errno != EINPROGRESS) {
         return -ERR_CONNECT;
     }
-    if (path != NULL) {
+    if (path != nullptr) {
         char request[512];
 
         (void)snprintf(request, sizeof(request), REQUEST, path);
@@ -148,7 +149,7 @@ tcp_port_check(const struct tcp_port *t, const char *path, struct deadline d, st
     const struct addr *a = t->address.family == 0 ? &loopback : &t->address;
     OCF_CLOSE int fd = new_socket(a->family);
     char answer[HTTP_PROBE_ANSWER_MAX] = "";
-    const char *why = NULL;
+    const char *why = nullptr;
     int rc = 0;
 
     if (fd < 0) {
@@ -156,7 +157,7 @@ tcp_port_check(const struct tcp_port *t, const char *path, struct deadline d, st
     }
     rc = exchange(fd, socket_address(a, t->port), path, d, answer);
     why = rc == -ERR_CONNECT ? strerror(errno) : err_text(rc);
-    if (rc == 0 && path != NULL && strncmp(answer, STATUS_OK, strlen(STATUS_OK)) != 0) {
+    if (rc == 0 && path != nullptr && strncmp(answer, STATUS_OK, strlen(STATUS_OK)) != 0) {
         answer[strcspn(answer, "\r\n")] = '\0';
         why = answer[0] == '\0' ? "connection closed without an answer" : answer;
         rc = -ERR_SERVICE;

@@ -14,15 +14,15 @@
 #include "base/process.h"
 #include "base/version.h"
 #include "check/senders.h"
-#include "commands.h"
-#include "setup.h"
-#include "translation.h"
+#include "cli/commands.h"
+#include "cli/translation.h"
+#include "setup/setup.h"
 
 #include <errno.h>
 #include <getopt.h>
 #include <stdio.h>
 
-#define HELP_COLUMN 24
+constexpr int HELP_COLUMN = 24;
 
 /* Every command accepts these. */
 #define COMMON_OPTIONS (TAKES(VERBOSE) | TAKES(HELP) | TAKES(VERSION))
@@ -107,7 +107,7 @@ static void
 list_commands(unsigned wanted, struct buf *ret)
 {
     for (size_t i = 0; i < ARRAY_LEN(commands); i++) {
-        if (commands[i]->summary[0] != NULL && (commands[i]->options & wanted) == wanted) {
+        if (commands[i]->summary[0] != nullptr && (commands[i]->options & wanted) == wanted) {
             BUF_CAT(ret, ret->len == 0 ? "" : ", ", commands[i]->name);
         }
     }
@@ -158,7 +158,7 @@ add_help(struct terminal *t)
     add_command(t, &setup);
     add_command(t, &watchdog);
     for (size_t i = 0; i < ARRAY_LEN(commands); i++) {
-        if (commands[i]->summary[0] != NULL) {
+        if (commands[i]->summary[0] != nullptr) {
             add_command(t, commands[i]);
         }
     }
@@ -178,20 +178,20 @@ read_options(struct terminal *t, int argc, char **argv, struct call *ret)
 {
     /* Released versions accept --f for --from. */
     struct option known[N_OPTIONS + 2] = {
-        [N_OPTIONS] = {"f", required_argument, NULL, OPTION_FROM}};
+        [N_OPTIONS] = {"f", required_argument, nullptr, OPTION_FROM}};
     unsigned n_views = 0;
 
     for (int id = 0; id < N_OPTIONS; id++) {
-        known[id] = (struct option){options[id].name, options[id].value[0] != '\0', NULL, id};
+        known[id] = (struct option){options[id].name, options[id].value[0] != '\0', nullptr, id};
     }
-    for (int id = 0; (id = getopt_long(argc, argv, "vh", known, NULL)) != -1;) {
+    for (int id = 0; (id = getopt_long(argc, argv, "vh", known, nullptr)) != -1;) {
         id = id == 'v' ? OPTION_VERBOSE : id;
         id = id == 'h' ? OPTION_HELP : id;
         if (id >= N_OPTIONS) { /* getopt_long() has named the option */
             return FAIL(t, STATUS_UNKNOWN, "see: ocf-aws --help",
                         "ocf-aws --help を参照してください");
         }
-        ret->option[id] = optarg == NULL ? "" : optarg;
+        ret->option[id] = optarg == nullptr ? "" : optarg;
         n_views += id == OPTION_BRIEF || id == OPTION_JSON || id == OPTION_PROMETHEUS;
     }
     if (n_views > 1) {
@@ -215,26 +215,26 @@ find_command(struct terminal *t, const char *name)
     (void)FAIL(t, STATUS_UNKNOWN, "\"%s\" is no command; allowed are setup, %s",
                "\"%s\" というコマンドはありません。指定できるコマンド: setup, %s", name,
                buf_str(&names));
-    return NULL;
+    return nullptr;
 }
 
 /* `words` are those after the name of the command, and end with NULL. */
 static enum status
 run_command(struct terminal *t, const struct command *c, char **words, struct call *call)
 {
-    call->argument = c->argument[0] == NULL ? NULL : words[0];
-    words += call->argument != NULL;
-    if (words[0] != NULL) {
+    call->argument = c->argument[0] == nullptr ? nullptr : words[0];
+    words += call->argument != nullptr;
+    if (words[0] != nullptr) {
         return FAIL(t, STATUS_UNKNOWN, "\"%s\" is one argument too many; see: ocf-aws --help",
                     "余分な引数 \"%s\" があります。ocf-aws --help を参照してください", words[0]);
     }
-    if (call->argument == NULL && c->argument[0] != NULL && c->argument[0][0] != '[') {
+    if (call->argument == nullptr && c->argument[0] != nullptr && c->argument[0][0] != '[') {
         return FAIL(t, STATUS_UNKNOWN, "%s needs the argument %s; see: ocf-aws --help",
                     "%s には%sの指定が必要です。ocf-aws --help を参照してください", c->name,
                     c->argument[t->language]);
     }
     for (unsigned id = 0; id < N_OPTIONS; id++) {
-        if (call->option[id] != NULL && ((c->options | COMMON_OPTIONS) & (1U << id)) == 0) {
+        if (call->option[id] != nullptr && ((c->options | COMMON_OPTIONS) & (1U << id)) == 0) {
             return FAIL(t, STATUS_UNKNOWN,
                         "%s does not have such an option: --%s; see: ocf-aws --help",
                         "%s には --%s を指定できません。ocf-aws --help を参照してください", c->name,
@@ -251,7 +251,7 @@ extend_path(void)
     const char *path = getenv("PATH");
     OCF_BUF struct buf text = BUF_INIT(CIB_OUTPUT_MAX);
 
-    BUF_CAT(&text, path == NULL || path[0] == '\0' ? "/usr/bin:/bin" : path, ":/usr/sbin:/sbin");
+    BUF_CAT(&text, path == nullptr || path[0] == '\0' ? "/usr/bin:/bin" : path, ":/usr/sbin:/sbin");
     (void)setenv("PATH", buf_str(&text), 1);
 }
 
@@ -260,19 +260,19 @@ run_with_parts(struct terminal *t,
                const char *(*command)(struct terminal *, struct parts *, const char *const *),
                char **arguments)
 {
-    OCF_PARTS struct parts p = {0};
-    const char *problem = NULL;
+    OCF_PARTS struct parts p = {};
+    const char *problem = nullptr;
 
     parts_open(&p, t->language);
     problem = command(t, &p, (const char *const *)arguments);
-    return problem == NULL ? STATUS_OK : command_fail(t, STATUS_UNKNOWN, "%s", problem);
+    return problem == nullptr ? STATUS_OK : command_fail(t, STATUS_UNKNOWN, "%s", problem);
 }
 
 static enum status
 run(struct terminal *t, int argc, char **argv)
 {
     const struct command *c = &command_status;
-    struct call call = {0};
+    struct call call = {};
 
     if (argc > 1 && strcmp(argv[1], "setup") == 0) {
         return run_with_parts(t, setup_run, argv + 2);
@@ -288,18 +288,19 @@ run(struct terminal *t, int argc, char **argv)
     if (read_options(t, argc, argv, &call) != STATUS_OK) {
         return STATUS_UNKNOWN;
     }
-    if (call.option[OPTION_HELP] != NULL || (optind < argc && strcmp(argv[optind], "help") == 0)) {
+    if (call.option[OPTION_HELP] != nullptr ||
+        (optind < argc && strcmp(argv[optind], "help") == 0)) {
         add_help(t);
         return STATUS_OK;
     }
-    if (call.option[OPTION_VERSION] != NULL) {
+    if (call.option[OPTION_VERSION] != nullptr) {
         BUF_CAT(&t->text, version_text, "\n");
         return STATUS_OK;
     }
     if (optind < argc) {
         c = find_command(t, argv[optind++]);
     }
-    return c == NULL ? STATUS_UNKNOWN : run_command(t, c, argv + optind, &call);
+    return c == nullptr ? STATUS_UNKNOWN : run_command(t, c, argv + optind, &call);
 }
 
 int

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-# --- the dialogue with ocf-aws; see agents/ocf-aws/data_program.h ---------------------------------
+# --- the dialogue with ocf-aws; see agents/ocf-aws/data/data_program.h ---------------------------------
 
 is_verb() {
     [ -n "${OCF_AWS_SERVICE-}" ]

@@ -4,6 +4,8 @@
  * routes for this address to the ENI of the active node.
  */
 #include "check/check.h"
+#include "ocf/client.h"
+#include "ocf/link.h"
 #include "route_tables.h"
 #include "vip/client_subnets.h"
 #include "vip/forwarding.h"
@@ -43,7 +45,7 @@ static const struct param rows[] = {
           "ルートテーブルの ID。省略時は、ノードの VPC でこのアドレスへのルートを持つ"
           "すべてのルートテーブル "
           "(そのルートがゲートウェイやクラスター外のインスタンスに向いているものを除く)。"}},
-    {0},
+    {},
 };
 
 static int
@@ -159,7 +161,7 @@ static void
 preflight(struct ocf_ctx *ctx)
 {
     const struct route_table_vip *p = ctx->params;
-    struct err e = {0};
+    struct err e = {};
     int rc = link_read(ctx, &e);
     const struct forwarding_input gateway = gateway_of(p);
 
@@ -212,7 +214,7 @@ main(int argc, char **argv)
         {open_connections_rows, offsetof(struct route_table_vip, vip.reset_connections)},
         {aws_params_rows, offsetof(struct route_table_vip, aws)},
         {aws_params_drift_rows, offsetof(struct route_table_vip, aws)},
-        {0}};
+        {}};
     static const struct ocf_agent agent = {
         .metadata = {.name = "route-table-vip",
                      .shortdesc = "Virtual IP address by VPC route tables",

@@ -5,6 +5,8 @@
  */
 #include "route_tables.h"
 
+#include "ocf/client.h"
+#include "ocf/link.h"
 #include "vip/attachment_subnets.h"
 
 /* Faults that only the operator can repair. Each link stores its fault in link.index. */
@@ -25,7 +27,7 @@ is_monitor(const struct ocf_ctx *ctx)
 static bool
 may_skip_table(const struct ocf_ctx *ctx)
 {
-    return ctx->left_links != NULL || is_monitor(ctx);
+    return ctx->left_links != nullptr || is_monitor(ctx);
 }
 
 /* Add a link for a missing route. `table_id` is "" if no table of the VPC has the route. */
@@ -37,9 +39,9 @@ add_missing(struct ocf_ctx *ctx, const char *table_id, const struct addr *destin
     struct link l = route_link(table_id, destination, p->nic.eni_id);
 
     l.manual = !p->routes.create_routes || table_id[0] == '\0';
-    l.is_left = l.manual && has_other_route && ctx->left_links != NULL;
+    l.is_left = l.manual && has_other_route && ctx->left_links != nullptr;
     l.index = l.manual && !(has_other_route && may_skip_table(ctx)) ? FAULT_NO_ROUTE : FAULT_NONE;
-    route_add_link(ctx, &l, NULL);
+    route_add_link(ctx, &l, nullptr);
 }
 
 /*
@@ -59,7 +61,7 @@ add_foreign(struct ocf_ctx *ctx, const struct addr *destination, bool has_own_ro
 
     for (const struct foreign_route *r = p->foreign.items; r < p->foreign.items + p->foreign.n;
          r++) {
-        struct err e = {0};
+        struct err e = {};
 
         if (addr_equal(&r->route.destination, destination) &&
             (!has_own_route || (r->cuts_off_clients && ctx->operation == OCF_OP_MONITOR))) {
@@ -80,13 +82,13 @@ add_routes(struct ocf_ctx *ctx, const struct ec2_route_tables *all, const struct
     bool has_route = false;
 
     for (size_t i = 0; i < all->n; i++) {
-        has_route = has_route || ec2_find_route(&all->tables[i], destination) != NULL;
+        has_route = has_route || ec2_find_route(&all->tables[i], destination) != nullptr;
     }
     for (size_t i = 0; i < all->n; i++) {
         const struct ec2_route *route = ec2_find_route(&all->tables[i], destination);
         struct link l = route_link(all->tables[i].id, destination, p->nic.eni_id);
 
-        if (route != NULL) {
+        if (route != nullptr) {
             route_add_link(ctx, &l, route);
             known_routes_add(found, ctx->client.session.region, l.container, destination);
         } else if (p->route_tables.n > 0) {
@@ -153,12 +155,12 @@ read_named_tables(struct ocf_ctx *ctx, struct ec2_table_query query, struct ec2_
     struct route_table_vip *p = ctx->params;
     int rc = ec2_describe_route_tables(&ctx->client.session, &query, ret, ctx->deadline, e);
 
-    p->no_table = (struct err){0};
+    p->no_table = (struct err){};
     if (rc != -ERR_NOT_FOUND || query.n_ids == 1 || !may_skip_table(ctx)) {
         return rc;
     }
     p->no_table = *e;
-    *e = (struct err){0};
+    *e = (struct err){};
     query.skips_deleted = true;
     TRY(ec2_describe_route_tables(&ctx->client.session, &query, ret, ctx->deadline, e));
     if (ret->n == 0) {
@@ -214,9 +216,9 @@ read_routes(struct ocf_ctx *ctx, struct err *e)
                                     .ids = p->route_tables.items,
                                     .n_ids = p->route_tables.n,
                                     .destinations = destinations.items};
-    OCF_CLEANUP(ec2_route_tables_done) struct ec2_route_tables tables = {0};
+    OCF_CLEANUP(ec2_route_tables_done) struct ec2_route_tables tables = {};
     OCF_BUF struct buf found = KNOWN_ROUTES_EMPTY;
-    struct aws_session *aws = NULL;
+    struct aws_session *aws = nullptr;
     int rc = 0;
 
     for (size_t i = 0; i < p->cidr_routes.n && destinations.n < PARAM_LIST_MAX; i++) {
@@ -247,7 +249,7 @@ read_routes(struct ocf_ctx *ctx, struct err *e)
     if (ctx->operation == OCF_OP_VALIDATE) {
         ec2_route_tables_done(&p->tables);
         p->tables = tables;
-        tables = (struct ec2_route_tables){0};
+        tables = (struct ec2_route_tables){};
     }
     return 0;
 }
@@ -302,7 +304,7 @@ route_tables_warn(const struct ocf_ctx *ctx)
         ocf_warn(ctx, OCF_NOT_COMPLETED, &p->no_table);
     }
     for (const struct link *l = ctx->links.items; l < ctx->links.items + ctx->links.n; l++) {
-        struct err e = {0};
+        struct err e = {};
 
         if (l->is_left && l->manual) {
             (void)report_no_route(l, &e);
@@ -316,8 +318,8 @@ route_tables_warn(const struct ocf_ctx *ctx)
 void
 route_tables_preflight(struct ocf_ctx *ctx)
 {
-    size_t n[LINK_MISSING + 1] = {0};
-    struct err e = {0};
+    size_t n[LINK_MISSING + 1] = {};
+    struct err e = {};
 
     for (size_t i = 0; i < ctx->links.n; i++) {
         const struct link *l = &ctx->links.items[i];
@@ -329,7 +331,7 @@ route_tables_preflight(struct ocf_ctx *ctx)
             (void)report_only_foreign(l, &e);
             ocf_finding_error(ctx, &e);
         } else if (l->index == FAULT_LOST_ROUTE) {
-            known_routes_report(ctx, l);
+            route_report_lost(ctx, l);
         } else {
             n[l->fit]++;
         }

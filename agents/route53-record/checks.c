@@ -4,6 +4,8 @@
  * validate-all run these checks.
  */
 #include "ocf/active_marker.h"
+#include "ocf/client.h"
+#include "ocf/link.h"
 #include "record.h"
 
 #define NO_CHANGE "C00000000000000" /* id of a change that does not exist */
@@ -23,7 +25,7 @@ is_resolved(const struct ocf_ctx *ctx, const struct zone *z)
         struct dns_answer answer;
 
         if (first->family != 0 &&
-            dns_addresses(&r->resolver, r->host, first->family, ctx->deadline, &answer, NULL) ==
+            dns_addresses(&r->resolver, r->host, first->family, ctx->deadline, &answer, nullptr) ==
                 0 &&
             addr_list_has(&answer.addresses, first)) {
             return true;
@@ -39,7 +41,7 @@ checks_leftover(const struct record *r, const struct zone *z, struct err *e)
     struct netif_hit hit;
 
     for (enum family f = 0; f < FAMILIES; f++) {
-        if (r->value.word != VALUE_ADDRESSES && r->wanted[f].n == 0 && z->of[f] != NULL) {
+        if (r->value.word != VALUE_ADDRESSES && r->wanted[f].n == 0 && z->of[f] != nullptr) {
             (void)err_set(e, ERR_PARAM_LOCAL, "%s record %.200s in %s points elsewhere",
                           z->of[f]->type, r->host, z->id);
             e->clients = CLIENTS_SOME_LOST;
@@ -48,8 +50,8 @@ checks_leftover(const struct record *r, const struct zone *z, struct err *e)
         }
     }
     /* AWS lists the address even if IPv6 is turned off in the operating system. */
-    if (r->value.word != VALUE_ADDRESSES && z->of[FAMILY_IPV6] != NULL &&
-        netif_has_addr(own, 0, &hit, NULL) == 0) {
+    if (r->value.word != VALUE_ADDRESSES && z->of[FAMILY_IPV6] != nullptr &&
+        netif_has_addr(own, 0, &hit, nullptr) == 0) {
         (void)err_set(e, ERR_PARAM_LOCAL, "%s has an AAAA record, but this node lacks %s", r->host,
                       ADDR_TEXT(own));
         e->clients = CLIENTS_SOME_LOST;
@@ -102,7 +104,7 @@ check_answers(const struct ocf_ctx *ctx, struct err *e)
         int family = f == FAMILY_IPV4 ? AF_INET : AF_INET6;
         struct dns_answer answer;
 
-        if (wanted->n == 0 || r->zones[0].of[f] == NULL) {
+        if (wanted->n == 0 || r->zones[0].of[f] == nullptr) {
             continue;
         }
         if (dns_addresses(&r->resolver, r->host, family, ctx->deadline, &answer, e) < 0) {
@@ -116,7 +118,7 @@ check_answers(const struct ocf_ctx *ctx, struct err *e)
             e->clients = CLIENTS_MAYBE_LOST;
             return err_advise(e, "wait 15 min if the record is new");
         }
-        if (r->set_identifier == NULL && !record_has_exactly(&answer.addresses, wanted)) {
+        if (r->set_identifier == nullptr && !record_has_exactly(&answer.addresses, wanted)) {
             (void)err_set(e, ERR_NOT_FOUND, "resolver %s returns %s for %.200s",
                           ADDR_TEXT(&r->resolver), ADDR_TEXT(&answer.addresses.items[0]), r->host);
             e->clients = CLIENTS_SOME_LOST;
@@ -159,7 +161,7 @@ preflight_read(struct ocf_ctx *ctx, struct err *e)
     }
     for (size_t i = 0; i < r->n_zones; i++) {
         ocf_passed(ctx, "hosted zone %s%s", r->zones[i].id,
-                   r->zone != NULL ? ", the only one of this name and visibility" : "");
+                   r->zone != nullptr ? ", the only one of this name and visibility" : "");
     }
     TRY(wanted_rc);
     if (link_read(ctx, e) == -ERR_NOT_FOUND) {
@@ -175,8 +177,8 @@ preflight_zones(struct ocf_ctx *ctx)
 {
     const struct record *r = ctx->params;
     const struct route53_zone *shown = &r->zones[0].shown;
-    struct err hidden = {0};
-    struct err e = {0};
+    struct err hidden = {};
+    struct err e = {};
 
     e.code = check_zones(ctx, &e);
     if (visibility_preflight(ctx, &hidden) == 0 || e.code < 0) {
@@ -195,7 +197,7 @@ checks_preflight(struct ocf_ctx *ctx)
 {
     const struct record *r = ctx->params;
     struct route53_change_info info;
-    struct err e = {0};
+    struct err e = {};
 
     active_marker_preflight(ctx);
     if (preflight_read(ctx, &e) < 0) {
@@ -204,7 +206,7 @@ checks_preflight(struct ocf_ctx *ctx)
     for (size_t i = 0; i < ctx->links.n; i++) {
         const char *problem = ctx->links.items[i].text;
 
-        ocf_passed(ctx, "%s", problem != NULL ? problem : "record points to this node");
+        ocf_passed(ctx, "%s", problem != nullptr ? problem : "record points to this node");
     }
     preflight_zones(ctx);
     if (r->wait_insync) {

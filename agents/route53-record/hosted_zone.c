@@ -6,9 +6,10 @@
 #include "record.h"
 
 #include "base/log.h"
+#include "ocf/client.h"
 
-#define KEY_MAX  65536
-#define IDS_TEXT 160 /* maximum length of the ids in a message */
+constexpr int KEY_MAX = 65536;
+constexpr int IDS_TEXT = 160; /* maximum length of the ids in a message */
 
 /* A zone's visibility as spelled in messages and cache keys, indexed by is_private. */
 static const char *const words[] = {[true] = "private", [false] = "public"};
@@ -26,7 +27,7 @@ make_key(const struct record *r, bool is_private, struct buf *ret)
 
     buf_adds(ret, "route53-zone");
     for (size_t i = 0; i < ARRAY_LEN(parts); i++) {
-        buf_addf(ret, "\n%s", parts[i] == NULL ? "" : parts[i]);
+        buf_addf(ret, "\n%s", parts[i] == nullptr ? "" : parts[i]);
     }
     for (size_t i = 0; i < r->aws.client.role_arn.n; i++) {
         buf_addf(ret, "\n%s=%s", r->aws.client.role_arn.items[i].region,
@@ -112,12 +113,12 @@ select_zone(struct ocf_ctx *ctx, const struct route53_zones *zones, bool is_priv
 int
 hosted_zone_find(struct ocf_ctx *ctx, bool refresh, struct err *e)
 {
-    OCF_CLEANUP(route53_zones_done) struct route53_zones zones = {0};
+    OCF_CLEANUP(route53_zones_done) struct route53_zones zones = {};
     struct record *r = ctx->params;
-    struct aws_session *aws = NULL;
+    struct aws_session *aws = nullptr;
 
     TRY(ocf_aws(ctx, &aws, e));
-    for (size_t i = 0; r->zone != NULL && i < r->n_zones; i++) {
+    for (size_t i = 0; r->zone != nullptr && i < r->n_zones; i++) {
         bool is_private = i == 0 && r->visibility != ZONE_PUBLIC;
         OCF_BUF struct buf key = BUF_INIT(KEY_MAX);
         OCF_BUF struct buf cached = BUF_INIT(ROUTE53_ID_MAX);

@@ -4,7 +4,8 @@
 
 #include <sys/param.h>
 
-#define PAUSE_MAX_MS 10000 /* the pause between two GetChange calls doubles up to this time */
+/* The pause between two GetChange calls doubles up to this time. */
+constexpr int PAUSE_MAX_MS = 10000;
 
 /*
  * Ask Route 53 for the status of the change in one zone. If IAM denies GetChange, treat the change
@@ -16,7 +17,7 @@
 static bool
 check_change(struct ocf_ctx *ctx, struct zone *z, struct err *why)
 {
-    struct err e = {0};
+    struct err e = {};
     int rc = route53_get_change(&ctx->client.session, z->change.id, &z->change, ctx->deadline, &e);
 
     if (rc == -ERR_NOT_FOUND) {
@@ -41,7 +42,7 @@ insync_wait(struct ocf_ctx *ctx, struct err *why)
     struct record *r = ctx->params;
     uint64_t pause_ms = r->insync_interval_ms;
 
-    *why = (struct err){0};
+    *why = (struct err){};
     while (r->zones[0].change.is_pending || r->zones[1].change.is_pending) {
         const struct zone *z = &r->zones[r->zones[0].change.is_pending ? 0 : 1];
         uint64_t left_ms = deadline_left_ms(ctx->deadline);
@@ -56,7 +57,7 @@ insync_wait(struct ocf_ctx *ctx, struct err *why)
             return OCF_PROPAGATING;
         }
         pause_ms = MIN(2 * pause_ms, MAX(PAUSE_MAX_MS, r->insync_interval_ms));
-        *why = (struct err){0};
+        *why = (struct err){};
         for (size_t i = 0; i < r->n_zones; i++) {
             if (r->zones[i].change.is_pending && !check_change(ctx, &r->zones[i], why)) {
                 return OCF_UNKNOWN;

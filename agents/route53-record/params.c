@@ -3,8 +3,9 @@
 #include "record.h"
 
 #include "base/text.h"
+#include "ocf/client.h"
 
-#define TTL_MAX_MS (2147483647 * MS_PER_S)
+constexpr uint64_t TTL_MAX_MS = 2147483647 * MS_PER_S;
 
 const struct param record_rows[] = {
     {.name = "name",
@@ -161,7 +162,7 @@ const struct param record_rows[] = {
                   "クライアントには「名前が存在しない」と応答が返り、リゾルバーは ttl に関係なく、"
                   "この応答を最大 15 分キャッシュします。AWS が応答しなくても stop は成功します。"
                   "false: レコードを残し、次に起動するノードが書き換えます。"}},
-    {0},
+    {},
 };
 
 /* Get the id of a hosted zone from the id itself, or from "arn:aws:route53:::hostedzone/ID". */
@@ -169,9 +170,9 @@ static bool
 parse_zone_id(const char *text, char ret[ROUTE53_ID_MAX])
 {
     static const char before_id[] = ":route53:::hostedzone/";
-    const char *found = text_begins_with(text, "arn:") ? strstr(text, before_id) : NULL;
+    const char *found = text_begins_with(text, "arn:") ? strstr(text, before_id) : nullptr;
 
-    return route53_id(found == NULL ? text : found + strlen(before_id), ret);
+    return route53_id(found == nullptr ? text : found + strlen(before_id), ret);
 }
 
 /* Whether a text looks like the id or the ARN of a hosted zone, and not like a domain. */
@@ -187,7 +188,7 @@ looks_like_zone_id(const char *text)
 int
 record_parse_names(struct record *r, struct err *e)
 {
-    if (r->name == NULL) {
+    if (r->name == nullptr) {
         return err_set(e, ERR_PARAM, "name is not set, but required");
     }
     if (!dns_name_canonical(r->name, r->host)) {
@@ -195,21 +196,21 @@ record_parse_names(struct record *r, struct err *e)
                       r->name);
         return err_advise(e, "write non-ASCII characters in Punycode");
     }
-    if ((r->hosted_zone_id == NULL) == (r->zone == NULL)) {
+    if ((r->hosted_zone_id == nullptr) == (r->zone == nullptr)) {
         return err_set(e, ERR_PARAM, "set hosted_zone_id or zone, %s",
-                       r->zone == NULL ? "one of them is required" : "not both");
+                       r->zone == nullptr ? "one of them is required" : "not both");
     }
-    if (r->hosted_zone_id != NULL && !parse_zone_id(r->hosted_zone_id, r->zones[0].id)) {
+    if (r->hosted_zone_id != nullptr && !parse_zone_id(r->hosted_zone_id, r->zones[0].id)) {
         return err_set(e, ERR_PARAM,
                        "hosted_zone_id=\"%.60s\": allowed is an id like Z0123456789ABCDEFGHIJ",
                        r->hosted_zone_id);
     }
-    if (r->zone != NULL && !dns_name_canonical(r->zone, r->zone_name)) {
+    if (r->zone != nullptr && !dns_name_canonical(r->zone, r->zone_name)) {
         return err_set(e, ERR_PARAM,
                        "zone=\"%.60s\": allowed is the name of a hosted zone like corp.example",
                        r->zone);
     }
-    if (r->zone != NULL && !dns_name_is_within(r->host, r->zone_name)) {
+    if (r->zone != nullptr && !dns_name_is_within(r->host, r->zone_name)) {
         if (looks_like_zone_id(r->zone)) {
             (void)err_set(e, ERR_PARAM, "zone=\"%.60s\": allowed is a name like corp.example",
                           r->zone);
@@ -218,7 +219,7 @@ record_parse_names(struct record *r, struct err *e)
         return err_set(e, ERR_PARAM, "name=\"%.60s\": allowed is a name in zone=\"%.60s\"", r->name,
                        r->zone);
     }
-    r->n_zones = r->zone != NULL && r->visibility == ZONE_BOTH ? 2 : 1;
+    r->n_zones = r->zone != nullptr && r->visibility == ZONE_BOTH ? 2 : 1;
     return 0;
 }
 
@@ -232,7 +233,7 @@ record_check(struct ocf_ctx *ctx, struct err *e)
         return err_set(e, ERR_PARAM, "ttl=\"%llums\": allowed is a number of whole seconds",
                        (unsigned long long)r->ttl_ms);
     }
-    if (r->delete_on_stop && r->set_identifier != NULL) {
+    if (r->delete_on_stop && r->set_identifier != nullptr) {
         return err_set(e, ERR_PARAM,
                        "delete_on_stop=\"true\": not allowed with set_identifier: the record would "
                        "lose its routing policy");

@@ -9,11 +9,12 @@
 #include "record.h"
 
 #include "base/log.h"
+#include "ocf/link.h"
 #include "ocf/rivals.h"
 
 #include <stdio.h>
 
-#define CONFLICTS_MAX 5 /* maximum number of conflicts with other writers in one start */
+constexpr int CONFLICTS_MAX = 5; /* maximum number of conflicts with other writers in one start */
 
 static const char *const types[FAMILIES] = {"A", "AAAA"};
 
@@ -30,7 +31,7 @@ find_set(const struct record *r, struct zone *z, enum family f, struct err *e)
     bool is_wanted = r->wanted[f].n > 0;
     struct err ignored;
 
-    z->of[f] = NULL;
+    z->of[f] = nullptr;
     for (size_t i = 0; i < z->sets.n; i++) {
         const struct route53_set *set = &z->sets.items[i];
 
@@ -40,7 +41,7 @@ find_set(const struct record *r, struct zone *z, enum family f, struct err *e)
         if (untouchable_check(r, z, set, is_wanted ? e : &ignored) < 0) {
             return is_wanted ? e->code : 0;
         }
-        if (r->set_identifier == NULL || strcmp(set->set_identifier, r->set_identifier) == 0) {
+        if (r->set_identifier == nullptr || strcmp(set->set_identifier, r->set_identifier) == 0) {
             z->of[f] = set;
         }
     }
@@ -55,7 +56,7 @@ static bool
 wants_new_aaaa(const struct record *r, const struct zone *z)
 {
     return r->create_aaaa || r->value.word == VALUE_ADDRESSES ||
-           (r->wanted[FAMILY_IPV4].n == 0 && z->of[FAMILY_IPV4] == NULL);
+           (r->wanted[FAMILY_IPV4].n == 0 && z->of[FAMILY_IPV4] == nullptr);
 }
 
 /*
@@ -66,9 +67,9 @@ wants_new_aaaa(const struct record *r, const struct zone *z)
 static bool
 is_managed(const struct record *r, const struct zone *z, enum family f)
 {
-    bool may_create = r->set_identifier == NULL && (f == FAMILY_IPV4 || wants_new_aaaa(r, z));
+    bool may_create = r->set_identifier == nullptr && (f == FAMILY_IPV4 || wants_new_aaaa(r, z));
 
-    return r->wanted[f].n > 0 && (may_create || (z->of[f] != NULL && !r->was_active));
+    return r->wanted[f].n > 0 && (may_create || (z->of[f] != nullptr && !r->was_active));
 }
 
 /*
@@ -78,13 +79,13 @@ is_managed(const struct record *r, const struct zone *z, enum family f)
 static uint64_t
 wanted_ttl_s(const struct record *r, const struct route53_set *set)
 {
-    return set != NULL && r->set_identifier != NULL ? set->ttl_s : r->ttl_ms / MS_PER_S;
+    return set != nullptr && r->set_identifier != nullptr ? set->ttl_s : r->ttl_ms / MS_PER_S;
 }
 
 static enum link_fit
 fit_of(const struct record *r, const struct zone *z, enum family f)
 {
-    if (z->of[f] == NULL) {
+    if (z->of[f] == nullptr) {
         return LINK_MISSING;
     }
     if (!record_has_exactly(&z->of[f]->values, &r->wanted[f])) {
@@ -100,7 +101,7 @@ describe(const struct record *r, const struct zone *z, enum family f, struct buf
     const struct route53_set *set = z->of[f];
 
     buf_addf(ret, "%s record %.200s in %s ", types[f], r->host, z->id);
-    if (set == NULL) {
+    if (set == nullptr) {
         buf_adds(ret, "does not exist");
     } else if (fit_of(r, z, f) == LINK_DRIFTED) {
         buf_addf(ret, "has TTL %llus instead of %llus", (unsigned long long)set->ttl_s,
@@ -143,7 +144,7 @@ add_link(struct ocf_ctx *ctx, size_t index)
     if (l.fit == LINK_RIGHT && problem.len > 0) {
         l.fit = LINK_DRIFTED;
     }
-    l.advice = l.fit == LINK_DRIFTED ? "set on_drift=repair" : NULL;
+    l.advice = l.fit == LINK_DRIFTED ? "set on_drift=repair" : nullptr;
     (void)snprintf(l.container, sizeof(l.container), "%s", z->id);
     link_add(ctx, &l, "%s", buf_str(&problem));
 }
@@ -166,7 +167,7 @@ read_zone(struct ocf_ctx *ctx, struct zone *z, struct err *e)
         (is_managed(r, z, FAMILY_IPV4) || is_managed(r, z, FAMILY_IPV6))) {
         return 0;
     }
-    if (r->value.word != VALUE_ADDRESSES && r->set_identifier == NULL) {
+    if (r->value.word != VALUE_ADDRESSES && r->set_identifier == nullptr) {
         return checks_leftover(r, z, e); /* the name has only IPv4, and the node only IPv6 */
     }
     for (enum family f = 0; f < FAMILIES; f++) {
@@ -206,8 +207,8 @@ read_links(struct ocf_ctx *ctx, struct err *e)
     TRY(record_parse_names(r, e)); /* the stop action does not call record_check() */
     TRY(record_find_wanted(ctx, e));
     rc = read_zones(ctx, false, e);
-    if (rc == -ERR_NOT_FOUND && r->zone != NULL) {
-        *e = (struct err){0};
+    if (rc == -ERR_NOT_FOUND && r->zone != nullptr) {
+        *e = (struct err){};
         /* The zone may have been deleted and created again, so look up its id again. */
         return read_zones(ctx, true, e);
     }
@@ -252,10 +253,10 @@ is_in_zone(struct ocf_ctx *ctx, const struct zone *z, const struct rival *other)
     if (rival_parameter(other, "hosted_zone_id")[0] != '\0') {
         return rival_covers(other, "hosted_zone_id", z->id);
     }
-    if (r->zone == NULL &&
+    if (r->zone == nullptr &&
         route53_get_zone(&ctx->client.session, z->id, "", &shown,
                          deadline_cap(ctx->deadline, r->aws.client.api_timeout_ms),
-                         &(struct err){0}) < 0) {
+                         &(struct err){}) < 0) {
         return false;
     }
     return strcasecmp(visibility, "both") == 0 ||
@@ -286,11 +287,11 @@ is_held(struct ocf_ctx *ctx, const struct link *l, struct rival *other)
     if (!rival_is(other, "route53-record") ||
         !dns_name_canonical(rival_parameter(other, "name"), host) || strcmp(host, r->host) != 0 ||
         strcmp(rival_parameter(other, "set_identifier"),
-               r->set_identifier == NULL ? "" : r->set_identifier) != 0) {
+               r->set_identifier == nullptr ? "" : r->set_identifier) != 0) {
         return false;
     }
     for (enum family f = 0; f < FAMILIES; f++) {
-        if (is_managed(r, z, f) && z->of[f] != NULL &&
+        if (is_managed(r, z, f) && z->of[f] != nullptr &&
             (fit_of(r, z, f) == LINK_ELSEWHERE || ctx->operation == OCF_OP_STOP) &&
             leads_to_rival(ctx, &z->of[f]->values, other)) {
             return is_in_zone(ctx, z, other);
@@ -308,7 +309,7 @@ record_warn_of_kept(const struct ocf_ctx *ctx)
 
     for (const struct zone *z = r->zones; z < r->zones + r->n_zones; z++) {
         if (!is_managed(r, z, FAMILY_IPV6) && fit_of(r, z, FAMILY_IPV6) <= LINK_DRIFTED) {
-            struct err e = {0};
+            struct err e = {};
 
             (void)err_set(&e, ERR_CONFLICT, "the AAAA record in %s stays", z->id);
             (void)err_advise(&e, "set create_aaaa=true, or delete it");
@@ -373,7 +374,7 @@ settle(struct ocf_ctx *ctx, const struct link *l, enum link_change change, struc
     r->is_denied = r->is_denied || e->code == -ERR_DENIED;
     if (e->code == -ERR_CONFLICT && (!c->write || change == LINK_RELEASE)) {
         log_info("%s: %s; record kept", z->id, e->text);
-        *e = (struct err){0};
+        *e = (struct err){};
     } else if ((e->code == -ERR_CONFLICT && ++r->n_conflicts <= CONFLICTS_MAX) ||
                (e->code == -ERR_NOT_FOUND && c->write)) {
         e->code = -ERR_UNCERTAIN;

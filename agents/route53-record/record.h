@@ -10,7 +10,7 @@
  * Functions that take a struct ocf_ctx find the agent's struct record in ctx->params.
  */
 
-#define ZONES_PER_NAME 2 /* a name can be in a private and a public zone */
+constexpr int ZONES_PER_NAME = 2; /* a name can be in a private and a public zone */
 
 enum family { FAMILY_IPV4, FAMILY_IPV6, FAMILIES }; /* A records and AAAA records */
 

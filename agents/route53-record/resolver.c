@@ -10,13 +10,13 @@
 #include <netdb.h>
 #include <resolv.h>
 
-#define PORT          53
-#define FLAGS_OFFSET  2    /* position of the flags in a DNS message */
-#define COUNTS_OFFSET 4    /* position of the four numbers of records, one for each section */
-#define TRUNCATED     0x02 /* flag TC: the answer is truncated */
-#define TRIES         2
-#define FIRST_WAIT_S  1
-#define NEEDED_MS     3500 /* time for two attempts, of 1 s and 2 s, plus a margin */
+constexpr int PORT = 53;
+constexpr int FLAGS_OFFSET = 2;  /* position of the flags in a DNS message */
+constexpr int COUNTS_OFFSET = 4; /* position of the four numbers of records, one for each section */
+constexpr int TRUNCATED = 0x02;  /* flag TC: the answer is truncated */
+constexpr int TRIES = 2;
+constexpr int FIRST_WAIT_S = 1;
+constexpr int NEEDED_MS = 3500; /* time for two attempts, of 1 s and 2 s, plus a margin */
 
 /*
  * Configure the resolver of libc to ask only `server`. An IPv6 server goes into a separate list of
@@ -106,7 +106,7 @@ dns_addresses(const struct addr *server, const char *name, int family, struct de
 {
     const char *text = ADDR_TEXT(server);
     ns_type type = family == AF_INET ? ns_t_a : ns_t_aaaa;
-    unsigned char answer[NS_MAXMSG] = {0};
+    unsigned char answer[NS_MAXMSG] = {};
     struct __res_state state = {.retry = 0};
     struct dns_answer found = {.zone = ""};
     char query[DNS_NAME_MAX];

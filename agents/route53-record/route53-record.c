@@ -2,6 +2,7 @@
 /* Points a host name to the active node by changing its A and AAAA records in Route 53. */
 #include "check/check.h"
 #include "ocf/active_marker.h"
+#include "ocf/link.h"
 #include "ocf/region_guard.h"
 #include "record.h"
 
@@ -36,14 +37,13 @@ probe(struct ocf_ctx *ctx, struct ocf_probe *ret)
  * because a read from Route 53 always shows the latest write.
  */
 static enum ocf_acquired
-acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
+acquire(struct ocf_ctx *ctx, bool, struct err *e)
 {
     const struct record *r = ctx->params;
     enum ocf_acquired result =
         active_marker_set(ctx, e) < 0 ? OCF_ACQUIRE_FAILED : link_take(ctx, false, e);
     bool has_started = result <= OCF_ACQUIRE_ACCEPTED && ctx->operation == OCF_OP_START;
 
-    (void)rewrite;
     if (result == OCF_ACQUIRE_FAILED && e->code == -ERR_REJECTED && r->is_denied) {
         /* Exit with "insufficient privileges" even if IAM denies access to only one zone. */
         e->code = -ERR_DENIED;
@@ -69,12 +69,11 @@ acquire_local(struct ocf_ctx *ctx, struct err *e)
 }
 
 static int
-release_local(struct ocf_ctx *ctx, struct err *e)
+release_local(struct ocf_ctx *ctx, struct err *)
 {
     struct record *r = ctx->params;
-    struct err why = {0};
+    struct err why = {};
 
-    (void)e;
     r->was_active = active_marker_state(ctx, &why) == OCF_ACTIVE;
     active_marker_remove(ctx);
     visibility_forget(ctx);
@@ -110,13 +109,13 @@ locate(struct ocf_ctx *ctx, struct err *e)
     for (const struct link *l = ctx->links.items; l < ctx->links.items + ctx->links.n; l++) {
         const struct zone *z = &r->zones[l->index];
         const struct route53_set *set =
-            z->of[z->of[FAMILY_IPV4] != NULL ? FAMILY_IPV4 : FAMILY_IPV6];
+            z->of[z->of[FAMILY_IPV4] != nullptr ? FAMILY_IPV4 : FAMILY_IPV6];
 
         if (l->fit == LINK_RIGHT || l->fit == LINK_DRIFTED) {
             ocf_print_location(z->id, OCF_LOCATION_HERE);
         } else if (l->fit == LINK_ELSEWHERE && r->value.word == VALUE_ADDRESSES) {
             ocf_print_location(z->id, OCF_LOCATION_ELSEWHERE);
-        } else if (set != NULL && set->values.n > 0 && set->values.items[0].family != 0) {
+        } else if (set != nullptr && set->values.n > 0 && set->values.items[0].family != 0) {
             ocf_print_location(z->id, ADDR_TEXT(&set->values.items[0]));
         }
     }
@@ -141,7 +140,7 @@ static const struct metadata_action actions[] = {
     {.name = "reload-agent", .timeout_s = 60},
     {.name = "validate-all", .timeout_s = 30},
     {.name = "meta-data", .timeout_s = 5},
-    {0},
+    {},
 };
 
 int
@@ -152,7 +151,7 @@ main(int argc, char **argv)
         {aws_params_interface_rows, offsetof(struct record, interface)},
         {aws_params_rows, offsetof(struct record, aws)},
         {aws_params_drift_rows, offsetof(struct record, aws)},
-        {0}};
+        {}};
     static const struct ocf_agent agent = {
         .metadata = {.name = "route53-record",
                      .shortdesc = "Route 53 host name of the active node",

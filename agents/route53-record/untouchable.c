@@ -25,18 +25,18 @@ untouchable_check(const struct record *r, const struct zone *z, const struct rou
         (void)err_set(e, ERR_PARAM, "%s is a CNAME record in %s", r->host, z->id);
         return err_advise(e, "delete it, or set another name");
     }
-    if (wanted == NULL && set->set_identifier != NULL) {
+    if (wanted == nullptr && set->set_identifier != nullptr) {
         (void)err_set(e, ERR_PARAM, "%s record %s has a routing policy (%s)", set->type, r->host,
                       z->id);
         return err_advise(e, "set set_identifier, for example to \"%.60s\"", set->set_identifier);
     }
-    if (wanted != NULL && set->set_identifier == NULL) {
+    if (wanted != nullptr && set->set_identifier == nullptr) {
         (void)err_set(e, ERR_PARAM,
                       "set_identifier=\"%.60s\": %s record %s is a simple record (%s)", wanted,
                       set->type, r->host, z->id);
         return err_advise(e, "remove set_identifier");
     }
-    if (!set->has_values && (wanted == NULL || strcmp(wanted, set->set_identifier) == 0)) {
+    if (!set->has_values && (wanted == nullptr || strcmp(wanted, set->set_identifier) == 0)) {
         (void)err_set(e, ERR_PARAM, "%s record %s is an alias or has a traffic policy (%s)",
                       set->type, r->host, z->id);
         return err_advise(e, "replace it");
@@ -56,16 +56,16 @@ untouchable_explain_protection(const struct record *r, const struct zone *z, str
 {
     OCF_BUF struct buf protections = BUF_INIT(ERR_ADVICE_MAX);
     /* A canonical name writes "*" as \052, and a shell would remove an unquoted backslash. */
-    const char *quote = strchr(r->host, '\\') == NULL ? "" : "\"";
+    const char *quote = strchr(r->host, '\\') == nullptr ? "" : "\"";
 
-    if (e->code != -ERR_CONFLICT || strstr(e->text, " is protected") == NULL) {
+    if (e->code != -ERR_CONFLICT || strstr(e->text, " is protected") == nullptr) {
         return;
     }
     log_warning("%s: %s", z->id, e->text);
-    if (strstr(e->text, "type A ") != NULL || strstr(e->text, "type A,") != NULL) {
+    if (strstr(e->text, "type A ") != nullptr || strstr(e->text, "type A,") != nullptr) {
         buf_addf(&protections, " RecordName=%s%s%s,RecordType=A", quote, r->host, quote);
     }
-    if (strstr(e->text, "type AAAA") != NULL) {
+    if (strstr(e->text, "type AAAA") != nullptr) {
         buf_addf(&protections, " RecordName=%s%s%s,RecordType=AAAA", quote, r->host, quote);
     }
     (void)err_set(e, ERR_REJECTED, "%.200s is protected", r->host);

@@ -18,6 +18,7 @@
 #include "record.h"
 
 #include "base/log.h"
+#include "ocf/client.h"
 
 #include <stdio.h>
 
@@ -28,17 +29,19 @@
 #define ASKED_KEY      "zone-asked"
 #define ZONE_KEY       "zone-shown"
 
-#define PROPAGATION_MS  120000 /* a new record has reached all name servers after this time */
-#define NEGATIVE_TTL_MS 960000 /* default TTL of the SOA record in Route 53, plus one minute */
-#define ASK_AGAIN_MS    60000  /* pause after GetHostedZone has failed */
-#define GET_ZONE_MS     5000   /* timeout for GetHostedZone */
-#define ENTRY_MAX       (DNS_NAME_MAX + 64)
+/* A new record has reached all name servers after this time. */
+constexpr int PROPAGATION_MS = 120000;
+/* Default TTL of the SOA record in Route 53, plus one minute. */
+constexpr int NEGATIVE_TTL_MS = 960000;
+constexpr int ASK_AGAIN_MS = 60000; /* pause after GetHostedZone has failed */
+constexpr int GET_ZONE_MS = 5000;   /* timeout for GetHostedZone */
+constexpr int ENTRY_MAX = DNS_NAME_MAX + 64;
 
 /* Return the name of the agent's zone, or "" if the name is not known. */
 static const char *
 zone_name(const struct record *r)
 {
-    return r->zone != NULL ? r->zone_name : r->zones[0].shown.name;
+    return r->zone != nullptr ? r->zone_name : r->zones[0].shown.name;
 }
 
 /* Return true if GetHostedZone has shown that the zone is public. */
@@ -61,8 +64,8 @@ visibility_check_zone(const struct record *r, const struct dns_answer *answer, s
                   r->host);
     /* A record in a public zone may still be visible outside the VPC. */
     e->clients = r->n_zones > 1 || is_public(&r->zones[0]) ? CLIENTS_SOME_LOST : CLIENTS_LOST;
-    return r->zone != NULL ? err_advise(e, "set zone=%s", answer->zone)
-                           : err_advise(e, "set hosted_zone_id to that zone");
+    return r->zone != nullptr ? err_advise(e, "set zone=%s", answer->zone)
+                              : err_advise(e, "set hosted_zone_id to that zone");
 }
 
 int
@@ -77,7 +80,7 @@ visibility_preflight(const struct ocf_ctx *ctx, struct err *e)
      * does not exist yet, a query for the host name would make the resolver cache "no such name".
      */
     (void)snprintf(below, sizeof(below), "_ocf-aws.%.1000s", r->host);
-    (void)!dns_addresses(&r->resolver, below, AF_INET6, ctx->deadline, &answer, NULL);
+    (void)!dns_addresses(&r->resolver, below, AF_INET6, ctx->deadline, &answer, nullptr);
     return visibility_check_zone(r, &answer, e);
 }
 
@@ -183,7 +186,7 @@ fetch_zone(struct ocf_ctx *ctx, struct zone *z, const char *vpc_id)
 {
     OCF_BUF struct buf entry = BUF_INIT(ENTRY_MAX);
     struct route53_zone shown;
-    struct err e = {0};
+    struct err e = {};
 
     if (is_recent(ctx, ASKED_KEY, ASK_AGAIN_MS)) {
         return false;
@@ -220,7 +223,7 @@ judge(struct ocf_ctx *ctx, const struct dns_answer *answer, struct err *why)
     struct record *r = ctx->params;
     struct zone *z = &r->zones[0];
     struct instance_nic nic;
-    struct err e = {0};
+    struct err e = {};
     bool is_known =
         ocf_nic(ctx, r->interface, &nic, &e) == 0 &&
         (z->shown.id[0] != '\0' || recall_zone(ctx, z) || fetch_zone(ctx, z, nic.vpc_id));
@@ -231,7 +234,7 @@ judge(struct ocf_ctx *ctx, const struct dns_answer *answer, struct err *why)
     (void)err_set(&e, ERR_NOT_FOUND, "resolver %s has no address for %.200s (zone %.200s)",
                   ADDR_TEXT(&r->resolver), r->host,
                   answer->zone[0] == '\0' ? "unknown" : answer->zone);
-    if (!is_known && r->zone == NULL) {
+    if (!is_known && r->zone == nullptr) {
         (void)err_advise(&e, "check that IAM allows route53:GetHostedZone");
         ocf_warn(ctx, "a private zone may hide the record", &e);
         return 0;
@@ -269,15 +272,15 @@ visibility_monitor(struct ocf_ctx *ctx, struct err *why)
      * Do not ask for a new record before all name servers have it. The resolver would cache "no
      * such name", and would give that answer to clients for 15 minutes.
      */
-    if ((r->zone != NULL && r->visibility == ZONE_PUBLIC) ||
+    if ((r->zone != nullptr && r->visibility == ZONE_PUBLIC) ||
         is_recent(ctx, PENDING_KEY, PROPAGATION_MS)) {
         return true;
     }
     for (enum family f = 0; f < FAMILIES; f++) {
         struct dns_answer answer;
-        struct err e = {0};
+        struct err e = {};
 
-        if (r->wanted[f].n == 0 || r->zones[0].of[f] == NULL) {
+        if (r->wanted[f].n == 0 || r->zones[0].of[f] == nullptr) {
             continue;
         }
         if (dns_addresses(&r->resolver, r->host, r->wanted[f].items[0].family, ctx->deadline,

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The addresses that the records must have. */
+#include "ocf/client.h"
 #include "record.h"
 
 /* Store the IPv4 and the IPv6 addresses in r->wanted, at most `max` of each family. */

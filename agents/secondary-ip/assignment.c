@@ -5,6 +5,8 @@
  */
 #include "assignment.h"
 
+#include "ocf/client.h"
+#include "ocf/link.h"
 #include "ocf/rivals.h"
 #include "vip/known_ids.h"
 
@@ -13,8 +15,8 @@
  * refusal, a start waits REFUSED_MS and looks up the owner of the address again. It gives up after
  * REFUSED_MAX refusals.
  */
-#define REFUSED_MAX 5
-#define REFUSED_MS  2000
+constexpr int REFUSED_MAX = 5;
+constexpr int REFUSED_MS = 2000;
 
 static int
 shown_by_imds(struct ocf_ctx *ctx)
@@ -22,7 +24,7 @@ shown_by_imds(struct ocf_ctx *ctx)
     static const char *const leaves[] = {"local-ipv4s", "ipv6s"};
     struct secondary *s = ctx->params;
     struct addr_list found = {.n = 0};
-    struct err ignored = {0};
+    struct err ignored = {};
 
     TRY(ocf_nic(ctx, s->vip.interface, &s->nic, &ignored));
     TRY(instance_nic_addresses(&ctx->client.instance, &s->nic, leaves, ARRAY_LEN(leaves),
@@ -164,11 +166,11 @@ settle(struct ocf_ctx *ctx, const struct link *l, enum link_change change, struc
      */
     if (!c->write || (ipv6 && l->fit == LINK_RIGHT &&
                       link_ask_imds(ctx, ctx->aws_params->client.api_timeout_ms) == 1)) {
-        c->error = (struct err){0};
+        c->error = (struct err){};
         return;
     }
-    may_be_taken =
-        ipv6 ? ++s->n_refused < REFUSED_MAX : strstr(c->error.text, "move is not allowed") != NULL;
+    may_be_taken = ipv6 ? ++s->n_refused < REFUSED_MAX
+                        : strstr(c->error.text, "move is not allowed") != nullptr;
     if (may_be_taken && deadline_sleep(ctx->deadline, REFUSED_MS) == 0) {
         c->error.code = -ERR_UNCERTAIN;
     }

@@ -61,9 +61,9 @@ check_owner(const struct node_interfaces *m, const struct addr *a,
 int
 owners_check(struct ocf_ctx *ctx, const struct secondary *s, struct err *e)
 {
-    struct cluster_nodes nodes = {0};
+    struct cluster_nodes nodes = {};
     struct node_interfaces m = {.ctx = ctx, .nodes = &nodes};
-    struct err no_cluster = {0};
+    struct err no_cluster = {};
     int rc = 0;
 
     if (are_nodes(&m, s)) {

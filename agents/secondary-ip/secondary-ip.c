@@ -2,6 +2,8 @@
 /* Moves a secondary private IP address by assigning it to the ENI of the active node. */
 #include "assignment.h"
 #include "check/check.h"
+#include "ocf/client.h"
+#include "ocf/link.h"
 #include "vip/known_ids.h"
 #include "vip/node_interfaces.h"
 
@@ -17,7 +19,7 @@ static const struct param rows[] = {
           "nodes must be in this subnet.",
           "サブネット内の IPv4 または IPv6 アドレス (複数可)。セカンダリアドレスとして"
           "使い、全ノードがこのサブネットに属する必要があります。"}},
-    {0},
+    {},
 };
 
 static int
@@ -125,7 +127,7 @@ static void
 preflight(struct ocf_ctx *ctx)
 {
     const struct secondary *s = ctx->params;
-    struct err e = {0};
+    struct err e = {};
     int rc = link_read(ctx, &e);
 
     ocf_finding_of(ctx, "ec2:DescribeNetworkInterfaces", &e);
@@ -154,7 +156,7 @@ main(int argc, char **argv)
         {open_connections_rows, offsetof(struct secondary, vip.reset_connections)},
         {aws_params_rows, offsetof(struct secondary, aws)},
         {aws_params_drift_rows, offsetof(struct secondary, aws)},
-        {0}};
+        {}};
     static const struct ocf_agent agent = {
         .metadata = {.name = "secondary-ip",
                      .shortdesc = "Secondary private IP address",

@@ -17,7 +17,7 @@ void
 deferred_done(struct deferred_writes *p)
 {
     free(p->items);
-    *p = (struct deferred_writes){0};
+    *p = (struct deferred_writes){};
 }
 
 bool
@@ -50,13 +50,13 @@ deferred_find(const struct deferred_writes *p, const struct deferred_item *route
             return item;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 void
 deferred_add(struct deferred_writes *p, const struct deferred_item *item)
 {
-    if (deferred_find(p, item) == NULL) {
+    if (deferred_find(p, item) == nullptr) {
         ARRAY_PUSH(&p->items, &p->n, item);
     }
 }
@@ -64,7 +64,7 @@ deferred_add(struct deferred_writes *p, const struct deferred_item *item)
 void
 deferred_add_region(struct deferred_writes *p, const char *region)
 {
-    struct deferred_item item = deferred_item(region, "", &(struct addr){0}, "");
+    struct deferred_item item = deferred_item(region, "", &(struct addr){}, "");
 
     deferred_add(p, &item);
 }
@@ -111,9 +111,9 @@ deferred_load(const struct ocf_ctx *ctx)
 {
     OCF_FREE char *key = ocf_key(ctx, KEY);
     OCF_BUF struct buf text = BUF_INIT(CACHE_ENTRY_MAX);
-    struct deferred_writes found = {0};
-    struct err e = {0};
-    const char *rest = NULL;
+    struct deferred_writes found = {};
+    struct err e = {};
+    const char *rest = nullptr;
 
     if (state_has(&ctx->cache, key, &e) <= 0) {
         if (e.code < 0) {
@@ -140,7 +140,7 @@ deferred_store(const struct ocf_ctx *ctx, const struct deferred_writes *p)
 {
     OCF_FREE char *key = ocf_key(ctx, KEY);
     OCF_BUF struct buf text = BUF_INIT(CACHE_ENTRY_MAX);
-    struct err e = {0};
+    struct err e = {};
     int rc = 0;
 
     buf_adds(&text, p->undiscovered_regions ? UNDISCOVERED "\n" : "");

@@ -23,6 +23,7 @@
 #include "lost_regions.h"
 
 #include "base/log.h"
+#include "ocf/link.h"
 #include "plan.h"
 
 #include <stdio.h>
@@ -49,17 +50,17 @@ lost_regions_report(const struct ocf_ctx *ctx, const struct takeover *t, struct 
 {
     OCF_BUF struct buf names = BUF_INIT(REGIONS_MAX * (AWS_REGION_MAX + 2));
     const struct plan_count own = plan_count(ctx, &t->regions[0]);
-    const struct tgw_region *first = NULL;
+    const struct tgw_region *first = nullptr;
     size_t n_lost = 0;
     struct err cause;
 
     for (size_t i = 1; i < t->n_regions; i++) {
         if (!t->regions[i].answered) {
             buf_addf(&names, "%s%s", n_lost++ == 0 ? "" : ", ", t->regions[i].name);
-            first = first == NULL ? &t->regions[i] : first;
+            first = first == nullptr ? &t->regions[i] : first;
         }
     }
-    if (first == NULL) {
+    if (first == nullptr) {
         return;
     }
     if (own.to_write + own.manual > 0) {
@@ -119,7 +120,7 @@ lost_regions_defer_writes(const struct ocf_ctx *ctx, struct takeover *t)
     bool is_monitor = ctx->operation == OCF_OP_MONITOR;
     bool may_discover =
         t->named_regions.n == 0 && (!is_monitor || t->deferred.undiscovered_regions);
-    struct deferred_writes now = {0};
+    struct deferred_writes now = {};
 
     for (size_t i = 1; i < t->n_regions; i++) {
         const struct tgw_region *r = &t->regions[i];
@@ -239,19 +240,19 @@ is_owed(const struct takeover *t, const struct link *l)
     const struct deferred_item route = plan_deferred_item(t, l);
     const struct deferred_item *item = deferred_find(&t->deferred, &route);
 
-    if (item != NULL && item->table_id[0] != '\0' && strcmp(item->seen, route.seen) != 0 &&
+    if (item != nullptr && item->table_id[0] != '\0' && strcmp(item->seen, route.seen) != 0 &&
         strcmp(item->seen, l->target) != 0) {
         log_notice("%s: deferred write of %s dropped: the route was changed since", l->region,
                    l->container);
         return false;
     }
-    return item != NULL;
+    return item != nullptr;
 }
 
 static void
 write_owed_routes(struct ocf_ctx *ctx, struct takeover *t, struct ocf_probe *p)
 {
-    struct err e = {0};
+    struct err e = {};
 
     for (size_t i = 0; i < ctx->links.n; i++) {
         struct link *l = &ctx->links.items[i];
@@ -281,7 +282,7 @@ void
 lost_regions_write_deferred(struct ocf_ctx *ctx, struct ocf_probe *p)
 {
     struct takeover *t = ctx->params;
-    struct err e = {0};
+    struct err e = {};
     uint64_t ago_ms = 0;
 
     if (p->state == OCF_ELSEWHERE || p->state == OCF_INACTIVE) {

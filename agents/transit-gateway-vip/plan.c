@@ -6,6 +6,7 @@
 #include "plan.h"
 
 #include "base/array.h"
+#include "ocf/link.h"
 #include "topology.h"
 
 #include <stdio.h>
@@ -72,7 +73,7 @@ report(const struct planner *p, const struct tgw_region *r, const struct err *pr
 struct err
 plan_problem(const struct link *l)
 {
-    struct err e = {0};
+    struct err e = {};
 
     if (l->index != 0) {
         (void)err_set(&e, (enum err_code)l->index, "%s", l->text);
@@ -150,7 +151,7 @@ report_no_path(const struct planner *p, const struct topology_gateway *gateway)
     const struct topology_gateway *to = p->paths.attached;
     struct err e;
 
-    if (to == NULL) {
+    if (to == nullptr) {
         report_not_attached(p, &p->t->regions[0], p->t->nic.vpc_id);
         return;
     }
@@ -201,12 +202,12 @@ plan_vpc_route(const struct planner *p, const struct tgw_region *r,
     if (!is_own_vpc(p, r, table)) {
         hop = topology_next_hop(&p->paths, r, table->vpc_id, route->target);
     }
-    if (hop.target == NULL && !route->blackhole && resource_id_is(route->target, "tgw")) {
+    if (hop.target == nullptr && !route->blackhole && resource_id_is(route->target, "tgw")) {
         report_hidden(p, r, route->target, CLIENTS_UNKNOWN);
-    } else if (hop.target == NULL) {
+    } else if (hop.target == nullptr) {
         report_not_attached(p, r, table->vpc_id);
         add_dead_end(p, r, table->id, route);
-    } else if (hop.gateway != NULL && hop.gateway->distance == TOPOLOGY_UNREACHABLE) {
+    } else if (hop.gateway != nullptr && hop.gateway->distance == TOPOLOGY_UNREACHABLE) {
         plan_without_path(p, hop.gateway, table->id, route);
     } else {
         struct link l = link_of(p, r, table->id, hop.target);
@@ -222,7 +223,7 @@ plan_vpc_route(const struct planner *p, const struct tgw_region *r,
 static bool
 is_barrier(const struct ec2_route *route)
 {
-    return route != NULL && route->blackhole && !route->propagated && route->target[0] == '\0';
+    return route != nullptr && route->blackhole && !route->propagated && route->target[0] == '\0';
 }
 
 static void
@@ -231,7 +232,7 @@ plan_tgw_route(const struct planner *p, const struct tgw_region *r,
 {
     struct topology_hop hop = topology_next_hop(&p->paths, r, table->tgw_id, route->target);
 
-    if (hop.target == NULL) {
+    if (hop.target == nullptr) {
         plan_without_path(p, topology_gateway(&p->paths, table->tgw_id), table->id, route);
     } else if (is_barrier(route)) {
         struct err e;
@@ -263,7 +264,7 @@ plan_routes(struct planner *p, const struct tgw_region *r)
         const struct ec2_route_table *table = &r->vpc_tables.tables[i];
         const struct ec2_route *route = ec2_find_route(table, p->destination);
 
-        if (route != NULL) {
+        if (route != nullptr) {
             plan_vpc_route(p, r, table, route);
             known_routes_add(&p->found, r->name, table->id, p->destination);
         }
@@ -272,7 +273,7 @@ plan_routes(struct planner *p, const struct tgw_region *r)
         const struct ec2_route_table *table = &r->tgw_tables.tables[i];
         const struct ec2_route *route = ec2_find_route(table, p->destination);
 
-        if (route != NULL) {
+        if (route != nullptr) {
             plan_tgw_route(p, r, table, route);
         }
     }
@@ -302,7 +303,7 @@ plan_missing_route(const struct planner *p, const struct tgw_region *r, const ch
             return; /* the route is already planned for another client */
         }
     }
-    route_add_link(p->ctx, &l, NULL);
+    route_add_link(p->ctx, &l, nullptr);
 }
 
 /*
@@ -312,10 +313,10 @@ plan_missing_route(const struct planner *p, const struct tgw_region *r, const ch
 static void
 follow_client(const struct planner *p, struct topology_hop hop)
 {
-    while (hop.entry != NULL) {
+    while (hop.entry != nullptr) {
         const struct tgw_region *r = hop.gateway->region;
         const struct ec2_route_table *table = tgw_find_table(r, hop.entry->table_id);
-        const struct ec2_route *route = NULL;
+        const struct ec2_route *route = nullptr;
 
         if (hop.entry->table_id[0] == '\0') {
             struct err e;
@@ -329,7 +330,7 @@ follow_client(const struct planner *p, struct topology_hop hop)
             report(p, r, &e);
             return;
         }
-        if (table == NULL) {
+        if (table == nullptr) {
             report_hidden(p, r, hop.entry->table_id, CLIENTS_UNKNOWN);
             return;
         }
@@ -337,8 +338,9 @@ follow_client(const struct planner *p, struct topology_hop hop)
         if (is_barrier(route)) {
             return;
         }
-        hop = topology_next_hop(&p->paths, r, hop.gateway->id, route == NULL ? "" : route->target);
-        if (route == NULL && hop.target != NULL) {
+        hop =
+            topology_next_hop(&p->paths, r, hop.gateway->id, route == nullptr ? "" : route->target);
+        if (route == nullptr && hop.target != nullptr) {
             plan_missing_route(p, r, table->id, hop.target);
         }
     }
@@ -351,7 +353,7 @@ follow_clients(const struct planner *p, const struct tgw_region *r)
         const struct ec2_route_table *table = &r->vpc_tables.tables[i];
         const struct ec2_route *route = ec2_find_route(table, p->destination);
 
-        if (route != NULL && !is_own_vpc(p, r, table)) {
+        if (route != nullptr && !is_own_vpc(p, r, table)) {
             follow_client(p, topology_next_hop(&p->paths, r, table->vpc_id, route->target));
         }
     }
@@ -359,9 +361,9 @@ follow_clients(const struct planner *p, const struct tgw_region *r)
         const struct tgw_attachment *a = &r->attachments[i];
         bool is_vpc_or_peering = a->resource_id[0] != '\0';
         const struct ec2_route_table *table =
-            is_vpc_or_peering ? NULL : tgw_find_table(r, a->table_id);
+            is_vpc_or_peering ? nullptr : tgw_find_table(r, a->table_id);
 
-        if (table != NULL && ec2_find_route(table, p->destination) != NULL) {
+        if (table != nullptr && ec2_find_route(table, p->destination) != nullptr) {
             follow_client(p, (struct topology_hop){
                                  .gateway = topology_gateway(&p->paths, a->tgw_id), .entry = a});
         }
@@ -379,7 +381,7 @@ report_foreign_routes(struct planner *p, bool has_own_route)
 
     for (size_t i = 0; i < p->t->foreign.n; i++) {
         const struct foreign_route *r = &p->t->foreign.items[i];
-        struct err e = {0};
+        struct err e = {};
 
         if (!r->cuts_off_clients || !addr_equal(&r->route.destination, p->destination)) {
             continue;
@@ -411,7 +413,7 @@ check_own_vpc(struct planner *p)
         const struct ec2_route_table *table = &r->vpc_tables.tables[i];
 
         if (is_own_vpc(p, r, table)) {
-            has_route |= ec2_find_route(table, p->destination) != NULL;
+            has_route |= ec2_find_route(table, p->destination) != nullptr;
             uses_tgw |= table->via_tgw[0] != '\0';
         }
     }
@@ -426,7 +428,7 @@ check_own_vpc(struct planner *p)
     }
     if (r->tgw_tables.n == 0 && uses_tgw) {
         report_hidden(p, r, "", CLIENTS_UNKNOWN);
-    } else if (r->tgw_tables.n > 0 && p->paths.attached == NULL) {
+    } else if (r->tgw_tables.n > 0 && p->paths.attached == nullptr) {
         report_not_attached(p, r, p->t->nic.vpc_id);
     }
 }
@@ -507,7 +509,7 @@ plan_make(struct ocf_ctx *ctx, struct takeover *t)
 struct plan_count
 plan_count(const struct ocf_ctx *ctx, const struct tgw_region *r)
 {
-    struct plan_count n = {0};
+    struct plan_count n = {};
 
     for (size_t i = 0; i < ctx->links.n; i++) {
         const struct link *l = &ctx->links.items[i];
@@ -547,7 +549,8 @@ plan_deferred_item(const struct takeover *t, const struct link *l)
 {
     const struct ec2_route *route = ec2_find_route(table_of(t, l), &l->address);
 
-    return deferred_item(l->region, l->container, &l->address, route == NULL ? "" : route->target);
+    return deferred_item(l->region, l->container, &l->address,
+                         route == nullptr ? "" : route->target);
 }
 
 /* Update the local copy of a route table after AWS has accepted a route change. */
@@ -558,7 +561,7 @@ apply(struct ec2_route_table *table, const struct link *l)
     struct ec2_route now = {.destination = l->address};
 
     (void)snprintf(now.target, sizeof(now.target), "%s", l->target);
-    if (before == NULL) {
+    if (before == nullptr) {
         ARRAY_PUSH(&table->routes, &table->n_routes, &now);
     } else {
         table->routes[before - table->routes] = now;

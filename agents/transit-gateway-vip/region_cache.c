@@ -66,9 +66,9 @@ parse_line(const char **rest, struct tgw_region *r)
 {
     char f[FIELDS_MAX][FIELD_MAX];
     size_t n = fields_next_line(rest, f);
-    struct ec2_route_table t = {0};
-    struct tgw_attachment a = {0};
-    struct tgw_peering p = {0};
+    struct ec2_route_table t = {};
+    struct tgw_attachment a = {};
+    struct tgw_peering p = {};
 
     if (n == 3 && strcmp(f[0], "table") == 0 && copy_id(f[1], "tgw-rtb", t.id) &&
         copy_id(f[2], "tgw", t.tgw_id)) {
@@ -142,8 +142,8 @@ region_cache_drop(const struct ocf_ctx *ctx, const struct tgw_region *r)
 void
 region_cache_put_ids(const struct ocf_ctx *ctx, const struct tgw_region *r)
 {
-    OCF_EC2_IDS struct ec2_ids attachments = {0};
-    OCF_EC2_IDS struct ec2_ids peerings = {0};
+    OCF_EC2_IDS struct ec2_ids attachments = {};
+    OCF_EC2_IDS struct ec2_ids peerings = {};
 
     if (r->inventory == TGW_INVENTORY_NEW) {
         for (size_t i = 0; i < r->n_attachments; i++) {

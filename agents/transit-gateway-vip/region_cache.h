@@ -16,8 +16,8 @@
  *  - The ids in each region, for a start whose lists fail; see vip/known_ids.h.
  */
 
-#define REGION_CACHE_MAX_AGE_MS UINT64_C(300000) /* maximum age of a cached inventory */
-#define REGIONS_MAX             40 /* an upper bound on the regions in an AWS partition */
+constexpr uint64_t REGION_CACHE_MAX_AGE_MS = 300000; /* maximum age of a cached inventory */
+constexpr int REGIONS_MAX = 40; /* an upper bound on the regions in an AWS partition */
 
 /*!
  * \brief Return the cached region names. The list is empty if the entry is missing or malformed.

@@ -6,15 +6,16 @@
 #include "regions.h"
 
 #include "base/log.h"
+#include "ocf/client.h"
 #include "topology.h"
 
 #include <stdio.h>
 #include <sys/param.h>
 
 /* A monitor needs two round trips to read a region, and one for its deferred writes. */
-#define DEFERRED_ROUND_TRIPS 3
+constexpr int DEFERRED_ROUND_TRIPS = 3;
 
-_Static_assert(PARAM_LIST_MAX <= ADDR_LIST_MAX, "tgw_read_regions() takes all addresses");
+static_assert(PARAM_LIST_MAX <= ADDR_LIST_MAX, "tgw_read_regions() takes all addresses");
 
 /* --- which regions --------------------------------------------------------------------------- */
 
@@ -46,7 +47,7 @@ add_region(struct takeover *t, const char *name)
 int
 regions_begin(struct ocf_ctx *ctx, struct takeover *t, struct err *e)
 {
-    struct aws_session *aws = NULL;
+    struct aws_session *aws = nullptr;
 
     TRY(ocf_nic(ctx, t->vip.interface, &t->nic, e));
     TRY(ocf_aws(ctx, &aws, e));
@@ -150,12 +151,12 @@ prepare(struct ocf_ctx *ctx, const struct takeover *t, struct tgw_region *r)
     if (r == &t->regions[0] && known_ids_are_preferred(ctx)) {
         r->list_error = ctx->list_error;
     } else if (r->list_error.code < 0) {
-        r->list_error = (struct err){0};
+        r->list_error = (struct err){};
         tgw_region_clear(r); /* the inventory may be incomplete */
     }
     TRY(ocf_aws_in(ctx, r->name, &r->session, &r->error));
     r->tgw_session = r->session;
-    if (tgw_role != NULL) {
+    if (tgw_role != nullptr) {
         TRY(aws_client_session_as(&ctx->client, r->name, tgw_role, ctx->deadline, &r->tgw_session,
                                   &r->error));
     }
@@ -179,7 +180,7 @@ is_delivered_to(const struct tgw_region *r, const char *vpc_id, const struct add
     for (size_t i = 0; i < r->tgw_tables.n; i++) {
         const struct ec2_route *route = ec2_find_route(&r->tgw_tables.tables[i], address);
 
-        for (size_t k = 0; route != NULL && k < r->n_attachments; k++) {
+        for (size_t k = 0; route != nullptr && k < r->n_attachments; k++) {
             if (strcmp(r->attachments[k].id, route->target) == 0 &&
                 strcmp(r->attachments[k].resource_id, vpc_id) == 0) {
                 return true;
@@ -208,7 +209,7 @@ is_own_route(const struct ec2_route_table *table, const struct ec2_route *route,
     }
     return strcmp(table->vpc_id, in->t->nic.vpc_id) != 0 &&
            (is_delivered_to(in->r, table->vpc_id, &route->destination) ||
-            (owed != NULL && strcmp(owed->seen, now.seen) == 0));
+            (owed != nullptr && strcmp(owed->seen, now.seen) == 0));
 }
 
 /* If the foreign routes of a region cannot be told from the others, the region has not answered. */
@@ -236,18 +237,18 @@ separate_foreign_routes(struct ocf_ctx *ctx, struct takeover *t, struct tgw_regi
 static int
 read_due(struct ocf_ctx *ctx, struct takeover *t, struct tgw_region *const *due, size_t n)
 {
-    struct tgw_ids known[REGIONS_MAX] = {0};
+    struct tgw_ids known[REGIONS_MAX] = {};
     const struct err *own_error = &t->regions[0].list_error;
     bool had_failed = own_error->code < 0;
     int rc = 0;
 
     for (size_t i = 0; i < n; i++) {
-        due[i]->known = region_cache_get_ids(ctx, due[i]->name, &known[i]) ? &known[i] : NULL;
+        due[i]->known = region_cache_get_ids(ctx, due[i]->name, &known[i]) ? &known[i] : nullptr;
     }
     rc = tgw_read_regions(&ctx->client.session, due, n, t->vip.addresses.items, t->vip.addresses.n,
                           ctx->deadline);
     for (size_t i = 0; i < n; i++) {
-        due[i]->known = NULL;
+        due[i]->known = nullptr;
         region_cache_ids_done(&known[i]);
         if (due[i]->answered && due[i]->list_error.code == 0) {
             region_cache_put_ids(ctx, due[i]);

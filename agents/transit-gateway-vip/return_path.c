@@ -12,8 +12,8 @@
 
 #include <stdio.h>
 
-#define CLIENTS_MAX 256
-#define HOPS_MAX    16
+constexpr int CLIENTS_MAX = 256;
+constexpr int HOPS_MAX = 16;
 
 /* A reply packet that travels from this node to a network in a client's VPC. */
 struct reply {
@@ -64,11 +64,11 @@ static void
 find_clients(struct ocf_ctx *ctx, const struct takeover *t, const struct tgw_region *r,
              struct replies *all)
 {
-    OCF_FREE char(*ids)[AWS_ID_MAX] = must_have(calloc(r->vpc_tables.n + 1, sizeof(*ids)));
-    OCF_CLEANUP(ec2_route_tables_done) struct ec2_route_tables found = {0};
+    OCF_FREE char (*ids)[AWS_ID_MAX] = must_have(calloc(r->vpc_tables.n + 1, sizeof(*ids)));
+    OCF_CLEANUP(ec2_route_tables_done) struct ec2_route_tables found = {};
     struct ec2_table_query query = {.ids = ids, .local_only = true};
     struct deadline d = deadline_cap(ctx->deadline, ctx->aws_params->client.api_timeout_ms);
-    struct err e = {0};
+    struct err e = {};
 
     for (size_t i = 0; i < r->vpc_tables.n; i++) {
         if (r != &t->regions[0] || strcmp(r->vpc_tables.tables[i].vpc_id, t->nic.vpc_id) != 0) {
@@ -104,14 +104,14 @@ report_table(const struct reply *reply, const struct tgw_region *r, const char *
                   table_id, fault, reply->client);
     if (resource_id_is(owner_id, "tgw")) {
         plan_advise_tgw_route(&e, r->name, table_id, network,
-                              target == NULL ? "TGW-ATTACH" : target);
+                              target == nullptr ? "TGW-ATTACH" : target);
     } else {
         (void)err_advise(&e,
                          "aws ec2 create-route --region %s --route-table-id %s --destination-%s %s "
                          "--transit-gateway-id %s",
                          r->name, table_id,
                          network->family == AF_INET ? "cidr-block" : "ipv6-cidr-block",
-                         CIDR_TEXT(network), target == NULL ? "TGW" : target);
+                         CIDR_TEXT(network), target == nullptr ? "TGW" : target);
     }
     ocf_finding_error(reply->ctx, &e);
 }
@@ -124,16 +124,16 @@ static const struct tgw_attachment *
 cross_gateway(const struct reply *reply, const struct tgw_attachment *entry)
 {
     const struct tgw_region *r = topology_gateway(&reply->paths, entry->tgw_id)->region;
-    const struct tgw_attachment *out = NULL;
-    struct ec2_route route = {0};
-    struct err e = {0};
+    const struct tgw_attachment *out = nullptr;
+    struct ec2_route route = {};
+    struct err e = {};
     int rc = 0;
 
     if (entry->table_id[0] == '\0') {
         /*
          * The attachment has no route table. plan.c has already reported this problem.
          */
-        return NULL;
+        return nullptr;
     }
     rc = tgw_lookup_route(r, entry->table_id, &reply->address, &route, reply->ctx->deadline, &e);
     for (size_t i = 0; i < r->n_attachments; i++) {
@@ -147,14 +147,14 @@ cross_gateway(const struct reply *reply, const struct tgw_attachment *entry)
     } else if (rc < 0 || route.blackhole) {
         report_table(reply, r, entry->tgw_id, entry->table_id,
                      rc < 0 ? "no route" : "a blackhole route");
-    } else if (out != NULL && resource_id_is(out->resource_id, "tgw")) {
+    } else if (out != nullptr && resource_id_is(out->resource_id, "tgw")) {
         return topology_attachment(topology_gateway(&reply->paths, out->resource_id), out->tgw_id);
-    } else if (out != NULL && strcmp(out->resource_id, reply->vpc_id) == 0) {
+    } else if (out != nullptr && strcmp(out->resource_id, reply->vpc_id) == 0) {
         ocf_passed(reply->ctx, "%s: replies reach %s", reply->t->regions[0].name, reply->client);
     } else {
         report_table(reply, r, entry->tgw_id, entry->table_id, "a wrong route");
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Follow a reply from the route table of the node's subnet to the client. */
@@ -163,11 +163,11 @@ follow_reply(const struct reply *reply, const struct ec2_route_table *own)
 {
     const struct tgw_region *r = &reply->t->regions[0];
     const struct ec2_route *route = ec2_lookup_route(own, &reply->address);
-    bool to_tgw = route != NULL && resource_id_is(route->target, "tgw");
-    const struct topology_gateway *gateway = NULL;
-    const struct tgw_attachment *entry = NULL;
+    bool to_tgw = route != nullptr && resource_id_is(route->target, "tgw");
+    const struct topology_gateway *gateway = nullptr;
+    const struct tgw_attachment *entry = nullptr;
 
-    if (route != NULL && !route->blackhole && resource_id_is(route->target, "pcx")) {
+    if (route != nullptr && !route->blackhole && resource_id_is(route->target, "pcx")) {
         return; /* a VPC peering leads directly to the client */
     }
     if (own->has_prefix_lists && !to_tgw) {
@@ -179,12 +179,12 @@ follow_reply(const struct reply *reply, const struct ec2_route_table *own)
     }
     if (!to_tgw || route->blackhole) {
         report_table(reply, r, reply->t->nic.vpc_id, own->id,
-                     route == NULL ? "no route" : "a wrong route");
+                     route == nullptr ? "no route" : "a wrong route");
         return;
     }
     gateway = topology_gateway(&reply->paths, route->target);
-    entry = gateway == NULL ? NULL : topology_attachment(gateway, reply->t->nic.vpc_id);
-    for (unsigned hops = 0; entry != NULL && hops < HOPS_MAX; hops++) {
+    entry = gateway == nullptr ? nullptr : topology_attachment(gateway, reply->t->nic.vpc_id);
+    for (unsigned hops = 0; entry != nullptr && hops < HOPS_MAX; hops++) {
         entry = cross_gateway(reply, entry);
     }
 }
@@ -192,9 +192,9 @@ follow_reply(const struct reply *reply, const struct ec2_route_table *own)
 void
 return_path_check(struct ocf_ctx *ctx, const struct takeover *t)
 {
-    OCF_CLEANUP(ec2_route_tables_done) struct ec2_route_tables own = {0};
-    struct replies replies = {0};
-    struct err e = {0};
+    OCF_CLEANUP(ec2_route_tables_done) struct ec2_route_tables own = {};
+    struct replies replies = {};
+    struct err e = {};
 
     for (size_t i = 0; t->regions[0].answered && i < t->n_regions; i++) {
         find_clients(ctx, t, &t->regions[i], &replies);

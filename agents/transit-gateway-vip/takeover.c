@@ -6,6 +6,7 @@
 #include "takeover.h"
 
 #include "lost_regions.h"
+#include "ocf/link.h"
 #include "plan.h"
 #include "vip/unseen_routes.h"
 

@@ -30,20 +30,20 @@ topology_gateway(const struct topology *p, const char *tgw_id)
             return &p->gateways[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 const struct tgw_attachment *
 topology_attachment(const struct topology_gateway *gateway, const char *resource_id)
 {
-    for (size_t i = 0; gateway->region != NULL && i < gateway->region->n_attachments; i++) {
+    for (size_t i = 0; gateway->region != nullptr && i < gateway->region->n_attachments; i++) {
         const struct tgw_attachment *a = &gateway->region->attachments[i];
 
         if (strcmp(a->resource_id, resource_id) == 0 && strcmp(a->tgw_id, gateway->id) == 0) {
             return a;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /*
@@ -55,8 +55,9 @@ find_peer(const struct topology *p, const struct tgw_attachment *a)
 {
     struct topology_gateway *peer = topology_gateway(p, a->resource_id);
 
-    if (peer != NULL && peer->region != NULL && topology_attachment(peer, a->tgw_id) == NULL) {
-        return NULL;
+    if (peer != nullptr && peer->region != nullptr &&
+        topology_attachment(peer, a->tgw_id) == nullptr) {
+        return nullptr;
     }
     return peer;
 }
@@ -69,7 +70,7 @@ add_gateway(struct topology *p, const char *tgw_id, const struct tgw_region *r)
 {
     const struct topology_gateway gateway = {.id = tgw_id, .region = r};
 
-    if (topology_gateway(p, tgw_id) == NULL) {
+    if (topology_gateway(p, tgw_id) == nullptr) {
         ARRAY_PUSH(&p->gateways, &p->n_gateways, &gateway);
     }
 }
@@ -82,7 +83,7 @@ static bool
 may_be_in_lost_region(const struct tgw_region *regions, size_t n_regions,
                       const struct tgw_region *r, const char *peer_id)
 {
-    const char *name = NULL;
+    const char *name = nullptr;
 
     for (size_t i = 0; i < r->n_peerings; i++) {
         for (size_t side = 0; side < 2; side++) {
@@ -92,7 +93,7 @@ may_be_in_lost_region(const struct tgw_region *regions, size_t n_regions,
         }
     }
     for (size_t i = 0; i < n_regions; i++) {
-        if (!regions[i].answered && (name == NULL || strcmp(regions[i].name, name) == 0)) {
+        if (!regions[i].answered && (name == nullptr || strcmp(regions[i].name, name) == 0)) {
             return true;
         }
     }
@@ -115,7 +116,7 @@ add_gateways(struct topology *p, const struct tgw_region *regions, size_t n_regi
         for (size_t i = 0; i < r->n_attachments; i++) {
             struct topology_gateway peer = {.id = r->attachments[i].resource_id};
 
-            if (text_begins_with(peer.id, "tgw-") && topology_gateway(p, peer.id) == NULL) {
+            if (text_begins_with(peer.id, "tgw-") && topology_gateway(p, peer.id) == nullptr) {
                 peer.may_have_unseen_peers = may_be_in_lost_region(regions, n_regions, r, peer.id);
                 ARRAY_PUSH(&p->gateways, &p->n_gateways, &peer);
             }
@@ -150,9 +151,10 @@ topology_make(const struct tgw_region *regions, size_t n_regions, const char *vp
     for (size_t i = 0; i < p.n_gateways; i++) {
         struct topology_gateway *gateway = &p.gateways[i];
 
-        gateway->distance = topology_attachment(gateway, vpc_id) != NULL ? 1 : TOPOLOGY_UNREACHABLE;
+        gateway->distance =
+            topology_attachment(gateway, vpc_id) != nullptr ? 1 : TOPOLOGY_UNREACHABLE;
         gateway->first = gateway;
-        if (gateway->distance == 1 && p.attached == NULL) {
+        if (gateway->distance == 1 && p.attached == nullptr) {
             p.attached = gateway;
         }
     }
@@ -163,7 +165,7 @@ topology_make(const struct tgw_region *regions, size_t n_regions, const char *vp
                 struct topology_gateway *here = topology_gateway(&p, r->attachments[i].tgw_id);
                 struct topology_gateway *there = find_peer(&p, &r->attachments[i]);
 
-                if (there != NULL) {
+                if (there != nullptr) {
                     changed |= learn_from_peer(here, there);
                     changed |= learn_from_peer(there, here);
                 }
@@ -193,20 +195,20 @@ topology_path_may_exist(const struct topology *p, const struct topology_gateway 
 static struct topology_hop
 hop_through(const struct topology *p, const char *from_id, const struct tgw_attachment *a)
 {
-    const struct topology_gateway *peer = NULL;
+    const struct topology_gateway *peer = nullptr;
 
     if (text_begins_with(from_id, "vpc-") && strcmp(a->resource_id, from_id) == 0) {
         return (struct topology_hop){a->tgw_id, topology_gateway(p, a->tgw_id), a};
     }
     if (strcmp(a->tgw_id, from_id) != 0) {
-        return (struct topology_hop){0};
+        return (struct topology_hop){};
     }
     if (strcmp(a->resource_id, p->vpc_id) == 0) {
         return (struct topology_hop){.target = a->id};
     }
     peer = find_peer(p, a);
-    if (peer == NULL || peer->distance == TOPOLOGY_UNREACHABLE) {
-        return (struct topology_hop){0};
+    if (peer == nullptr || peer->distance == TOPOLOGY_UNREACHABLE) {
+        return (struct topology_hop){};
     }
     return (struct topology_hop){a->id, peer, topology_attachment(peer, from_id)};
 }
@@ -214,8 +216,8 @@ hop_through(const struct topology *p, const char *from_id, const struct tgw_atta
 static bool
 is_better(const struct topology_hop *a, const struct topology_hop *b, const char *current)
 {
-    size_t a_distance = a->gateway == NULL ? 0 : a->gateway->distance;
-    size_t b_distance = b->gateway == NULL ? 0 : b->gateway->distance;
+    size_t a_distance = a->gateway == nullptr ? 0 : a->gateway->distance;
+    size_t b_distance = b->gateway == nullptr ? 0 : b->gateway->distance;
 
     if (a_distance != b_distance) {
         return a_distance < b_distance;
@@ -223,8 +225,8 @@ is_better(const struct topology_hop *a, const struct topology_hop *b, const char
     if (strcmp(a->target, current) == 0 || strcmp(b->target, current) == 0) {
         return strcmp(a->target, current) == 0;
     }
-    if ((a->entry == NULL) != (b->entry == NULL)) {
-        return a->entry != NULL;
+    if ((a->entry == nullptr) != (b->entry == nullptr)) {
+        return a->entry != nullptr;
     }
     return strcmp(a->target, b->target) < 0;
 }
@@ -233,12 +235,12 @@ struct topology_hop
 topology_next_hop(const struct topology *p, const struct tgw_region *region, const char *from_id,
                   const char *current)
 {
-    struct topology_hop best = {0};
+    struct topology_hop best = {};
 
     for (size_t i = 0; i < region->n_attachments; i++) {
         struct topology_hop hop = hop_through(p, from_id, &region->attachments[i]);
 
-        if (hop.target != NULL && (best.target == NULL || is_better(&hop, &best, current))) {
+        if (hop.target != nullptr && (best.target == nullptr || is_better(&hop, &best, current))) {
             best = hop;
         }
     }

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Moves an IP address between regions by changing routes of VPCs and Transit Gateways. */
 #include "check/check.h"
+#include "ocf/client.h"
+#include "ocf/link.h"
 #include "ocf/region_guard.h"
 #include "plan.h"
 #include "return_path.h"
@@ -62,7 +64,7 @@ static const struct param rows[] = {
                   "クライアントとこのノードの間にある Transit Gateway ルートテーブルに不足している"
                   "ルートを作成します。false の場合は、作成用のコマンドとともに報告します。VPC の"
                   "ルートは作成しません。"}},
-    {0},
+    {},
 };
 
 static int
@@ -150,7 +152,7 @@ report_plan(struct ocf_ctx *ctx, const struct takeover *t)
         struct err problem = plan_problem(&ctx->links.items[i]);
 
         if (plan_is_lost_route(&ctx->links.items[i])) {
-            known_routes_report(ctx, &ctx->links.items[i]);
+            route_report_lost(ctx, &ctx->links.items[i]);
         } else if (problem.code == -PLAN_BARRIER) {
             ocf_warn(ctx, ctx->links.items[i].region, &problem); /* it prevents no takeover */
         } else if (problem.code < 0) {
@@ -203,7 +205,7 @@ static void
 preflight(struct ocf_ctx *ctx)
 {
     struct takeover *t = ctx->params;
-    struct err e = {0};
+    struct err e = {};
     int rc = regions_begin(ctx, t, &e);
 
     if (t->nic.eni_id[0] != '\0') {
@@ -293,7 +295,7 @@ main(int argc, char **argv)
         {open_connections_rows, offsetof(struct takeover, vip.reset_connections)},
         {aws_params_rows, offsetof(struct takeover, aws)},
         {aws_params_drift_rows, offsetof(struct takeover, aws)},
-        {0}};
+        {}};
     static const struct ocf_agent agent = {
         .metadata =
             {.name = "transit-gateway-vip",

@@ -6,19 +6,19 @@
 #include "aws/anonymize.h"
 
 #include "aws/resource_id.h"
-#include "aws/sts.h"
 #include "base/address.h"
+#include "base/parse.h"
 #include "base/text.h"
 #include "base/xml.h"
 
 #include <ctype.h>
 #include <stdio.h>
 
-#define DIGITS       "0123456789"
-#define KEYWORD      DIGITS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ._-"
-#define KEYWORD_MAX  64
-#define PUNCTUATION  " \t\r\n'\"[](),;="
-#define ACCOUNT_SIZE 12
+#define DIGITS  "0123456789"
+#define KEYWORD DIGITS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ._-"
+constexpr int KEYWORD_MAX = 64;
+#define PUNCTUATION " \t\r\n'\"[](),;="
+constexpr int ACCOUNT_SIZE = 12;
 
 /* Elements and form fields, as NAME or PARENT/NAME, whose values are keywords or settings. */
 static const char kept_fields[] =
@@ -85,7 +85,7 @@ static bool
 add_of_same_form(struct buf *seen, const char *value, struct buf *out)
 {
     const char *dash = strrchr(value, '-');
-    OCF_FREE char *prefix = must_have(strndup(value, dash == NULL ? 0 : (size_t)(dash - value)));
+    OCF_FREE char *prefix = must_have(strndup(value, dash == nullptr ? 0 : (size_t)(dash - value)));
     struct addr a;
 
     if (is_listed(id_prefixes, prefix, strlen(prefix), strncmp) && resource_id_is(value, prefix)) {
@@ -96,14 +96,14 @@ add_of_same_form(struct buf *seen, const char *value, struct buf *out)
         /* No host has such an address (RFC 1112, section 4; RFC 3849). */
         buf_addf(out, a.family == AF_INET ? "240.0.%u.%u" : "2001:db8:ffff::%u:%u", n / 256,
                  n % 256);
-        if (strchr(value, '/') != NULL) {
+        if (strchr(value, '/') != nullptr) {
             buf_addf(out, "/%u", a.prefix_len);
         }
     } else if (strspn(value, DIGITS) == ACCOUNT_SIZE && value[ACCOUNT_SIZE] == '\0') {
         buf_addf(out, "%0*u", ACCOUNT_SIZE, number_of(seen, value, out));
-    } else if (sts_parse_time(value) != 0) {
-        BUF_CAT(out, "2000-01-01T00:00:00", strchr(value, '.') != NULL ? ".000" : "",
-                strchr(value, 'Z') != NULL ? "Z" : "+00:00");
+    } else if (parse_utc_time(value) != 0) {
+        BUF_CAT(out, "2000-01-01T00:00:00", strchr(value, '.') != nullptr ? ".000" : "",
+                strchr(value, 'Z') != nullptr ? "Z" : "+00:00");
     } else {
         return false;
     }
@@ -116,7 +116,7 @@ anonymize_value(struct buf *seen, const char *value, struct buf *out)
     /* The rest of such a value also appears alone, and must get the same number. */
     static const char *const prefixes[] = {"/hostedzone/", "/change/", "tag:", "arn:"};
     size_t len = strlen(value);
-    OCF_FREE char *name = NULL;
+    OCF_FREE char *name = nullptr;
 
     if (len == 0 || is_listed(kept_values, value, len, strncmp)) {
         buf_adds(out, value);
@@ -143,7 +143,7 @@ add_message(struct buf *seen, const char *text, struct buf *out)
 {
     while (*text != '\0' && !out->overflowed) {
         size_t len = strcspn(text, PUNCTUATION);
-        OCF_FREE char *word = NULL;
+        OCF_FREE char *word = nullptr;
 
         /* Remove the end of a sentence, but not the end of an IPv6 address such as "fd00::". */
         if (len > 0 && (text[len - 1] == '.' ||
@@ -208,19 +208,19 @@ anonymize_form(struct buf *seen, const char *form, struct buf *out)
 {
     OCF_FREE char *copy = must_have(strdup(form));
 
-    for (char *rest = copy; rest != NULL && !out->overflowed;) {
+    for (char *rest = copy; rest != nullptr && !out->overflowed;) {
         char *encoded = strsep(&rest, "&");
         char *name = strsep(&encoded, "=");
         const char *last = strrchr(name, '.');
-        const char *value = encoded == NULL ? "" : decode(encoded);
+        const char *value = encoded == nullptr ? "" : decode(encoded);
         OCF_BUF struct buf replaced = BUF_INIT(out->max);
 
-        BUF_CAT(out, name, encoded == NULL ? "" : "=");
+        BUF_CAT(out, name, encoded == nullptr ? "" : "=");
         name[strcspn(name, ".")] = '\0'; /* "Filter.1.Name" is looked up as "Filter/Name" */
-        add_field(seen, name, last == NULL ? name : last + 1, value, &replaced);
+        add_field(seen, name, last == nullptr ? name : last + 1, value, &replaced);
         out->overflowed |= replaced.overflowed;
         buf_add_uri(out, buf_str(&replaced), "");
-        buf_adds(out, rest == NULL ? "" : "&");
+        buf_adds(out, rest == nullptr ? "" : "&");
     }
 }
 
@@ -230,11 +230,11 @@ anonymize_path(struct buf *seen, const char *path, struct buf *out)
     OCF_FREE char *copy = must_have(strdup(path));
     char *query = copy;
 
-    for (char *rest = strsep(&query, "?"); rest != NULL;) {
+    for (char *rest = strsep(&query, "?"); rest != nullptr;) {
         anonymize_value(seen, strsep(&rest, "/"), out);
-        buf_adds(out, rest == NULL ? "" : "/");
+        buf_adds(out, rest == nullptr ? "" : "/");
     }
-    if (query != NULL) {
+    if (query != nullptr) {
         buf_adds(out, "?");
         anonymize_form(seen, query, out);
     }
@@ -248,13 +248,13 @@ add_element(struct buf *seen, const char *parent, const struct xml_node *n, int 
     const struct xml_node *child = xml_first(n);
 
     buf_addf(out, "%*s<%s>", indent, "", xml_name(n));
-    if (child == NULL) {
+    if (child == nullptr) {
         add_field(seen, parent, xml_name(n), xml_text(n, ""), out);
         indent = 0;
     } else {
         buf_adds(out, "\n");
     }
-    for (; child != NULL && !out->overflowed; child = xml_next(child)) {
+    for (; child != nullptr && !out->overflowed; child = xml_next(child)) {
         add_element(seen, xml_name(n), child, indent + 1, out);
     }
     buf_addf(out, "%*s</%s>\n", indent, "", xml_name(n));
@@ -263,10 +263,10 @@ add_element(struct buf *seen, const char *parent, const struct xml_node *n, int 
 void
 anonymize_xml(struct buf *seen, const char *text, size_t len, struct buf *out)
 {
-    OCF_XML struct xml_document *doc = NULL;
+    OCF_XML struct xml_document *doc = nullptr;
 
-    if (xml_parse(text, len, &doc, NULL) == 0) {
-        add_element(seen, "", xml_root(doc, NULL), 0, out);
+    if (xml_parse(text, len, &doc, nullptr) == 0) {
+        add_element(seen, "", xml_root(doc, nullptr), 0, out);
     } else if (len > 0) {
         buf_adds(out, "(not XML)\n");
     }

@@ -21,7 +21,7 @@
 
 #include <stdio.h>
 
-#define SETTING_MAX 64 /* buffer size for the name of the setting that has an endpoint */
+constexpr int SETTING_MAX = 64; /* buffer size for the name of the setting that has an endpoint */
 
 /* The calls made by one invocation of aws_call_all(). */
 struct batch {
@@ -55,7 +55,7 @@ aws_call_param(struct aws_call *c, const char *value, const char *name, ...)
     char field[128];
     va_list args;
 
-    if (value == NULL) {
+    if (value == nullptr) {
         return;
     }
     va_start(args, name);
@@ -84,7 +84,7 @@ env_is_true(const char *name)
 {
     const char *value = getenv(name);
 
-    return value != NULL && strcasecmp(value, "true") == 0;
+    return value != nullptr && strcasecmp(value, "true") == 0;
 }
 
 /*
@@ -98,19 +98,19 @@ configured_url(const struct aws_session *s, const struct aws_service *service,
                char ret_setting[SETTING_MAX])
 {
     (void)snprintf(ret_setting, SETTING_MAX, "endpoint_url");
-    if (s->endpoint_url != NULL || env_is_true("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS")) {
+    if (s->endpoint_url != nullptr || env_is_true("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS")) {
         return s->endpoint_url;
     }
     (void)snprintf(ret_setting, SETTING_MAX, "AWS_ENDPOINT_URL_%s", service->env_name);
-    if (aws_getenv(ret_setting) == NULL) {
+    if (aws_getenv(ret_setting) == nullptr) {
         (void)snprintf(ret_setting, SETTING_MAX, "AWS_ENDPOINT_URL");
     }
-    if (aws_getenv(ret_setting) != NULL) {
+    if (aws_getenv(ret_setting) != nullptr) {
         return aws_getenv(ret_setting);
     }
     (void)snprintf(ret_setting, SETTING_MAX, "endpoint_url of the profile");
-    return s->config == NULL ? NULL
-                             : profile_endpoint_url(s->config, s->profile, service->env_name);
+    return s->config == nullptr ? nullptr
+                                : profile_endpoint_url(s->config, s->profile, service->env_name);
 }
 
 /* Find the base URL of a service and the region name that is used to sign its requests. */
@@ -125,7 +125,7 @@ find_destination(const struct aws_session *s, const struct aws_service *service,
     struct endpoint standard;
 
     TRY(endpoint_resolve(service->prefix, s->region, variant, &standard, e));
-    if (configured == NULL) {
+    if (configured == nullptr) {
         buf_addf(&url, "https://%s", standard.host);
     } else if (endpoint_expand(configured, service->prefix, s->region, &url) < 0) {
         return err_set(e, ERR_PARAM, "endpoint_url is longer than %d characters", HTTP_URL_MAX);
@@ -161,8 +161,8 @@ build_request(struct aws_session *s, const struct http_url *to, const char *regi
     struct sigv4_request r = {.method = c->method,
                               .host = to->host,
                               .target = job->url + origin_len,
-                              .content_type = c->body.len > 0 ? c->content_type : NULL,
-                              .body = c->body.len > 0 ? c->body.data : NULL,
+                              .content_type = c->body.len > 0 ? c->content_type : nullptr,
+                              .body = c->body.len > 0 ? c->body.data : nullptr,
                               .body_len = c->body.len,
                               .service = c->service->prefix,
                               .region = region,
@@ -183,24 +183,23 @@ build_request(struct aws_session *s, const struct http_url *to, const char *regi
                                            .fresh = c->write,
                                            .secret = c->secret};
     http_job_add_header(job, "User-Agent", version_product);
-    if (r.content_type != NULL) {
+    if (r.content_type != nullptr) {
         http_job_add_header(job, "Content-Type", r.content_type);
     }
-    return s->credentials == NULL ? 0 : add_signature(s, &r, job);
+    return s->credentials == nullptr ? 0 : add_signature(s, &r, job);
 }
 
 static int
-prepare(void *arg, struct http_job *job)
+prepare(void *, struct http_job *job)
 {
     const struct aws_call *c = job->item;
     struct aws_session *s = c->session;
     struct err *e = &job->error;
     struct err no_slot;
     struct http_url to;
-    const char *region = NULL;
+    const char *region = nullptr;
     int rc = 0;
 
-    (void)arg;
     if (c->body.overflowed) {
         return err_set(e, ERR_BUG, "the request %s is too large", c->action);
     }
@@ -238,7 +237,7 @@ correct_clock(struct aws_session *s, struct deadline d, int64_t date_s)
     }
     s->skew_s = skew_s;
     s->skew_corrected = true;
-    if (s->cache != NULL) {
+    if (s->cache != nullptr) {
         clock_skew_learn(s->cache, d, date_s);
     }
     log_warning("this host's clock differs from AWS's by %lld s: fix time synchronization "
@@ -251,7 +250,8 @@ correct_clock(struct aws_session *s, struct deadline d, int64_t date_s)
 static void
 explain_credentials(struct aws_session *s, struct http_job *job)
 {
-    const struct aws_credentials *used = s->credentials != NULL ? s->credentials->current : NULL;
+    const struct aws_credentials *used =
+        s->credentials != nullptr ? s->credentials->current : nullptr;
     struct err *e = &job->error;
 
     if (correct_clock(s, job->deadline, job->x.answer.date_s)) {
@@ -259,7 +259,7 @@ explain_credentials(struct aws_session *s, struct http_job *job)
         (void)snprintf(e->text, sizeof(e->text), "the clock of this node is wrong by %lld s (%s)",
                        llabs(s->skew_s), e->aws_code);
         (void)err_advise(e, "check chrony or NTP");
-    } else if (used != NULL && used->expires_s == 0) {
+    } else if (used != nullptr && used->expires_s == 0) {
         (void)err_advise(e, "check the access keys in %s", used->source);
     }
 }
@@ -275,9 +275,10 @@ explain_endpoint(const struct aws_call *c, struct err *e)
     char other[ENDPOINT_REGION_MAX];
     const char *url = configured_url(c->session, c->service, setting);
     const char *wanted =
-        url == NULL ? NULL : endpoint_mismatch(url, c->service->prefix, c->session->region, other);
+        url == nullptr ? nullptr
+                       : endpoint_mismatch(url, c->service->prefix, c->session->region, other);
 
-    if (wanted == NULL) {
+    if (wanted == nullptr) {
         return false;
     }
     (void)snprintf(e->text, sizeof(e->text), "%s sends the requests for %s to %s (%s)", setting,
@@ -321,9 +322,9 @@ has_impossible_region(const struct aws_call *c, const char *url)
     char label[ENDPOINT_REGION_MAX + 2];
 
     (void)snprintf(label, sizeof(label), ".%s.", s->region);
-    return !region_name_is_valid(s->region) && strstr(url, label) != NULL &&
-           (configured_url(s, c->service, (char[SETTING_MAX]){""}) == NULL ||
-            strstr(url, ".amazonaws.") != NULL);
+    return !region_name_is_valid(s->region) && strstr(url, label) != nullptr &&
+           (configured_url(s, c->service, (char[SETTING_MAX]){""}) == nullptr ||
+            strstr(url, ".amazonaws.") != nullptr);
 }
 
 /* Classify the error of a call whose answer is missing or cannot be read. */
@@ -339,9 +340,10 @@ classify_lost_answer(const struct aws_call *c, const char *url, bool sent, struc
                       "region=\"%s\": allowed is a region like ap-northeast-1 (%s)",
                       c->session->region, e->text);
         (void)err_advise(e, "correct parameter region");
-    } else if (e->code == -ERR_RESOLVE && c->session->endpoint_url != NULL) {
+    } else if (e->code == -ERR_RESOLVE && c->session->endpoint_url != nullptr) {
         (void)err_advise(e, "check parameter endpoint_url");
-    } else if (e->code == -ERR_RESOLVE && configured_url(c->session, c->service, setting) != NULL) {
+    } else if (e->code == -ERR_RESOLVE &&
+               configured_url(c->session, c->service, setting) != nullptr) {
         (void)err_advise(e, "check %s, then DNS", setting);
     }
     if (c->write && sent && e->code != -ERR_CONNECT &&
@@ -361,16 +363,16 @@ read_answer(const struct batch *b, struct aws_call *c, const struct buf *body, s
     size_t n_all = n_nodes;
 
     for (size_t i = 0; i < b->n; i++) {
-        n_all += b->calls[i].answer != NULL ? b->calls[i].n_nodes : 0;
+        n_all += b->calls[i].answer != nullptr ? b->calls[i].n_nodes : 0;
     }
     if (n_all > XML_NODES_MAX) {
         return aws_invalid_reply(e, ERR_TOO_BIG, "over %d XML elements", XML_NODES_MAX);
     }
-    if (xml_parse(buf_str(body), body->len, &c->answer, NULL) < 0) {
+    if (xml_parse(buf_str(body), body->len, &c->answer, nullptr) < 0) {
         return aws_invalid_reply(e, ERR_MALFORMED, "%s", body->len == 0 ? "empty" : "not XML");
     }
     c->n_nodes = n_nodes;
-    if (c->read != NULL) {
+    if (c->read != nullptr) {
         c->read(c, c->arg);
         xml_done(&c->answer);
     }
@@ -385,7 +387,9 @@ classify(void *arg, struct http_job *job)
     struct err *e = &job->error;
 
     if (e->code == 0) {
-        recording_write(c->session->recorder, c, answer, job->deadline);
+        recording_write(c->session->recorder,
+                        &(struct recorded_request){c->action, c->method, c->path, &c->body}, answer,
+                        job->deadline);
     }
     if (e->code == 0 && answer->status != 200) {
         classify_refusal(job);
@@ -396,7 +400,7 @@ classify(void *arg, struct http_job *job)
         (void)snprintf(e->request_id, sizeof(e->request_id), "%s", answer->request_id);
         (void)snprintf(e->action, sizeof(e->action), "%s:%s", c->service->prefix, c->action);
     }
-    if (c->rephrase != NULL &&
+    if (c->rephrase != nullptr &&
         (e->code == -ERR_SERVICE || e->code == -ERR_THROTTLED || e->code == -ERR_TIMEOUT)) {
         c->rephrase(c, c->arg);
     }
@@ -411,18 +415,17 @@ classify(void *arg, struct http_job *job)
  * are renewed only once.
  */
 static int
-refresh(void *arg, struct http_job *job)
+refresh(void *, struct http_job *job)
 {
     const struct aws_call *c = job->item;
     struct aws_credentials_source *source = c->session->credentials;
-    struct err failure = {0};
+    struct err failure = {};
     int rc = 0;
 
-    (void)arg;
-    if (source != NULL && (source->renewed || c->session->skew_corrected)) {
+    if (source != nullptr && (source->renewed || c->session->skew_corrected)) {
         return 0;
     }
-    if (source == NULL || source->get == NULL) {
+    if (source == nullptr || source->get == nullptr) {
         return job->error.code;
     }
     rc = source->get(source->arg, true, job->deadline, &source->current, &failure);
@@ -478,7 +481,7 @@ get_credentials(const struct batch *b, struct http_job *jobs, struct deadline d)
         while (b->calls[first].session->credentials != source) {
             first++;
         }
-        if (first < i || source == NULL || source->get == NULL) {
+        if (first < i || source == nullptr || source->get == nullptr) {
             jobs[i].error = jobs[first].error;
             continue;
         }
@@ -509,7 +512,7 @@ aws_call_all(struct aws_session *s, struct aws_call *calls, size_t n, struct dea
     int rc = 0;
 
     for (size_t i = 0; i < n; i++) {
-        calls[i].session = calls[i].session != NULL ? calls[i].session : s;
+        calls[i].session = calls[i].session != nullptr ? calls[i].session : s;
         jobs[i].item = &calls[i];
         jobs[i].timeout_ms = calls[i].timeout_ms;
         jobs[i].no_retry = calls[i].no_retry;
@@ -522,7 +525,7 @@ aws_call_all(struct aws_session *s, struct aws_call *calls, size_t n, struct dea
         calls[i].error = jobs[i].error;
         calls[i].date_s = jobs[i].x.answer.date_s;
         http_job_done(&jobs[i]);
-        if (calls[i].error.code == -ERR_DENIED && source != NULL && source->denied != NULL) {
+        if (calls[i].error.code == -ERR_DENIED && source != nullptr && source->denied != nullptr) {
             source->denied(source->arg);
         }
     }

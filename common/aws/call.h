@@ -70,8 +70,8 @@ struct aws_session {
     bool avoids_id_filter; /* see ec2_describe_instances() */
 };
 
-#define AWS_FORM_MAX   65536
-#define AWS_ANSWER_MAX (3 * 1024 * 1024)
+constexpr int AWS_FORM_MAX = 65536;
+constexpr int AWS_ANSWER_MAX = 3 * 1024 * 1024;
 
 /*
  * One call. Set up with aws_call_init() or aws_call_init_rest(), free with aws_call_done().

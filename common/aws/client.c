@@ -11,7 +11,7 @@
 #include <stdio.h>
 
 /* For programs without the parameter api_timeout, such as ocf-aws and instance-health. */
-#define AWS_API_TIMEOUT_MS 5000
+constexpr int AWS_API_TIMEOUT_MS = 5000;
 
 /* --- HTTP and instance metadata -------------------------------------------------------------- */
 
@@ -20,17 +20,17 @@ aws_client_instance(struct aws_client *c, struct ec2_instance **ret, struct err 
 {
     const struct aws_options *p = c->options;
 
-    if (c->transport.send == NULL) {
+    if (c->transport.send == nullptr) {
         const struct http_options options = {
             .proxy = p->proxy,
-            .ca_file = p->ca_file != NULL ? p->ca_file : aws_getenv("AWS_CA_BUNDLE")};
+            .ca_file = p->ca_file != nullptr ? p->ca_file : aws_getenv("AWS_CA_BUNDLE")};
 
         TRY(http_open(&options, &c->transport, e));
     }
-    if (c->instance.cache == NULL) {
+    if (c->instance.cache == nullptr) {
         c->instance.cache = c->cache;
         imds_init(&c->instance.imds, &c->transport, c->cache,
-                  p->metadata_url != NULL ? p->metadata_url : imds_default_url());
+                  p->metadata_url != nullptr ? p->metadata_url : imds_default_url());
     }
     *ret = &c->instance;
     return 0;
@@ -40,7 +40,7 @@ int
 aws_client_nic(struct aws_client *c, const char *interface, struct deadline d,
                struct instance_nic *ret, struct err *e)
 {
-    struct ec2_instance *instance = NULL;
+    struct ec2_instance *instance = nullptr;
 
     TRY(aws_client_instance(c, &instance, e));
     return instance_nic(instance, interface, d, ret, e);
@@ -81,10 +81,10 @@ static void
 read_profile(struct aws_client *c)
 {
     const struct credentials_options *options = &c->credentials.options;
-    struct err e = {0};
+    struct err e = {};
 
     c->session.profile = credentials_profile(options);
-    if (c->session.profile == NULL) {
+    if (c->session.profile == nullptr) {
         return;
     }
     if (profile_files_read(options->credentials_file, &c->config, &e) < 0) {
@@ -98,17 +98,17 @@ int
 aws_client_session(struct aws_client *c, struct deadline d, struct aws_session **ret, struct err *e)
 {
     const struct aws_options *p = c->options;
-    struct ec2_instance *instance = NULL;
+    struct ec2_instance *instance = nullptr;
 
     TRY(aws_client_instance(c, &instance, e));
-    if (c->session.region == NULL) {
+    if (c->session.region == nullptr) {
         c->region.max = 64;
-        TRY(p->region != NULL ? 0 : instance_region(instance, d, &c->region, e));
+        TRY(p->region != nullptr ? 0 : instance_region(instance, d, &c->region, e));
         c->recorder.dir = p->record_dir;
         c->session = (struct aws_session){
             .transport = c->transport,
             .credentials = &c->credentials.source,
-            .region = p->region != NULL ? p->region : buf_str(&c->region),
+            .region = p->region != nullptr ? p->region : buf_str(&c->region),
             .endpoint_url = p->endpoint_url,
             .cache = c->cache,
             .recorder = &c->recorder,
@@ -127,22 +127,22 @@ has_role(const struct credential_chain *c, const char *role_arn)
 {
     const char *own = c->options.role_arn;
 
-    return own == role_arn || (own != NULL && role_arn != NULL && strcmp(own, role_arn) == 0);
+    return own == role_arn || (own != nullptr && role_arn != nullptr && strcmp(own, role_arn) == 0);
 }
 
 int
 aws_client_session_as(struct aws_client *c, const char *region, const char *role_arn,
                       struct deadline d, struct aws_session **ret, struct err *e)
 {
-    const struct aws_session *same_role = NULL;
-    struct aws_remote *new = NULL;
+    const struct aws_session *same_role = nullptr;
+    struct aws_remote *new = nullptr;
 
     TRY(aws_client_session(c, d, ret, e));
-    same_role = has_role(&c->credentials, role_arn) ? &c->session : NULL;
-    if (same_role != NULL && strcmp(same_role->region, region) == 0) {
+    same_role = has_role(&c->credentials, role_arn) ? &c->session : nullptr;
+    if (same_role != nullptr && strcmp(same_role->region, region) == 0) {
         return 0;
     }
-    for (struct aws_remote *r = c->remotes; r != NULL; r = r->next) {
+    for (struct aws_remote *r = c->remotes; r != nullptr; r = r->next) {
         if (!has_role(&r->credentials, role_arn)) {
             continue;
         }
@@ -158,7 +158,7 @@ aws_client_session_as(struct aws_client *c, const char *region, const char *role
     new->session = c->session;
     new->session.region = new->region;
     new->session.credentials =
-        same_role != NULL ? same_role->credentials : &new->credentials.source;
+        same_role != nullptr ? same_role->credentials : &new->credentials.source;
     new->next = c->remotes;
     c->remotes = new;
     *ret = &new->session;
@@ -180,21 +180,21 @@ aws_client_session_for_eni(struct aws_client *c, struct deadline d, struct aws_s
     char in_arn[80];
 
     TRY(aws_client_session(c, d, ret, e));
-    if (has_role(&c->credentials, NULL)) {
+    if (has_role(&c->credentials, nullptr)) {
         return 0;
     }
     TRY(instance_account(&c->instance, d, &account, e));
     (void)snprintf(in_arn, sizeof(in_arn), ":iam::%s:role/", buf_str(&account));
-    if (strstr(c->credentials.options.role_arn, in_arn) != NULL) {
+    if (strstr(c->credentials.options.role_arn, in_arn) != nullptr) {
         return 0;
     }
-    return aws_client_session_as(c, c->session.region, NULL, d, ret, e);
+    return aws_client_session_as(c, c->session.region, nullptr, d, ret, e);
 }
 
 void
 aws_client_done(struct aws_client *c)
 {
-    while (c->remotes != NULL) {
+    while (c->remotes != nullptr) {
         struct aws_remote *r = c->remotes;
 
         c->remotes = r->next;

@@ -11,8 +11,8 @@
  * The cache entry holds the time at which this host booted, according to AWS's clock, in seconds
  * since 1970.
  */
-#define KEY        "aws-clock"
-#define NUMBER_LEN 12 /* digits of the cache entry, with leading zeros */
+#define KEY "aws-clock"
+constexpr int NUMBER_LEN = 12; /* digits of the cache entry, with leading zeros */
 
 static int64_t
 boot_s(struct deadline d)

@@ -15,7 +15,7 @@
  * call, and a new value is computed from the Date header of the refusal.
  */
 
-#define CLOCK_SKEW_MIN_S 240 /* smaller differences are ignored; AWS accepts up to 300 s */
+constexpr int CLOCK_SKEW_MIN_S = 240; /* smaller differences are ignored; AWS accepts up to 300 s */
 
 /*!
  * \brief Return the cached clock skew: how many seconds AWS's clock is ahead of this host's

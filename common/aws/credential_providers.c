@@ -15,20 +15,21 @@
 
 #include <stdio.h>
 
-#define PROFILE_DEPTH  4     /* maximum length of a chain of source_profile settings */
-#define DURATION_MIN_S 900   /* shortest role session, per the STS API Reference */
-#define DURATION_MAX_S 43200 /* longest role session, per the STS API Reference */
+constexpr int PROFILE_DEPTH = 4;      /* maximum length of a chain of source_profile settings */
+constexpr int DURATION_MIN_S = 900;   /* shortest role session, per the STS API Reference */
+constexpr int DURATION_MAX_S = 43200; /* longest role session, per the STS API Reference */
 #define CONTAINER_HOST "http://169.254.170.2"
-#define CONTAINER_MS   2000
-#define ROLE_PATH      "meta-data/iam/security-credentials/"
-#define ROLE_NAME_MAX  128 /* maximum number of characters in a role's name; IAM allows 64 */
-#define SILENT_PROFILE 1   /* from_files() found no credential settings in the profile */
+constexpr int CONTAINER_MS = 2000;
+#define ROLE_PATH "meta-data/iam/security-credentials/"
+/* Maximum number of characters in a role's name; IAM allows 64. */
+constexpr int ROLE_NAME_MAX = 128;
+constexpr int SILENT_PROFILE = 1; /* from_files() found no credential settings in the profile */
 
 #define FIX_ENVIRONMENT "fix the environment of Pacemaker"
 
 /* The arguments of providers_search(), which all providers need. */
 struct search {
-    const struct credential_chain *chain;
+    const struct providers *providers;
     struct deadline deadline;
     struct aws_credentials *found;
     struct err *error;
@@ -41,7 +42,7 @@ has_quotes(const char *key, const char *secret, const char *token)
     const char *const texts[] = {key, secret, token};
 
     for (size_t i = 0; i < ARRAY_LEN(texts); i++) {
-        if (texts[i] != NULL && (texts[i][0] == '"' || texts[i][0] == '\'')) {
+        if (texts[i] != nullptr && (texts[i][0] == '"' || texts[i][0] == '\'')) {
             return true;
         }
     }
@@ -51,11 +52,11 @@ has_quotes(const char *key, const char *secret, const char *token)
 static int
 from_environment(const struct search *s)
 {
-    const struct credentials_options *o = &s->chain->options;
-    bool is_given = o->access_key != NULL;
+    const struct credentials_options *o = s->providers->options;
+    bool is_given = o->access_key != nullptr;
     const char *key = is_given ? o->access_key : aws_getenv("AWS_ACCESS_KEY_ID");
     const char *secret = is_given ? o->secret_key : aws_getenv("AWS_SECRET_ACCESS_KEY");
-    const char *token = is_given ? NULL : aws_getenv("AWS_SESSION_TOKEN");
+    const char *token = is_given ? nullptr : aws_getenv("AWS_SESSION_TOKEN");
     int rc = 0;
 
     if (has_quotes(key, secret, token)) {
@@ -68,7 +69,7 @@ from_environment(const struct search *s)
         (void)snprintf(s->found->source, sizeof(s->found->source), "the environment");
         return 0;
     }
-    if (key == NULL || secret == NULL) {
+    if (key == nullptr || secret == nullptr) {
         (void)err_set(s->error, ERR_NO_CREDENTIALS,
                       "AWS_ACCESS_KEY_ID or AWS_SECRET_ACCESS_KEY is not set");
     } else if (rc == -ERR_MALFORMED) {
@@ -87,16 +88,16 @@ from_environment(const struct search *s)
 static int
 read_json(const struct search *s, const struct buf *body, const char *provider)
 {
-    OCF_JSON struct json_object *j = NULL;
-    const char *code = NULL;
-    const char *expiration = NULL;
+    OCF_JSON struct json_object *j = nullptr;
+    const char *code = nullptr;
+    const char *expiration = nullptr;
 
     if (json_parse(buf_str(body), body->len, JSON_OBJECT, &j, s->error) < 0) {
         return err_set(s->error, ERR_MALFORMED, "%s sent invalid credentials (%s)", provider,
                        s->error->text);
     }
     code = json_string(j, "Code");
-    if (code != NULL && strcmp(code, "Success") != 0) {
+    if (code != nullptr && strcmp(code, "Success") != 0) {
         (void)err_set(s->error, ERR_NO_CREDENTIALS, "%s has no credentials (%.60s)", provider,
                       code);
         return err_advise(s->error, "check the trust policy of the IAM role");
@@ -107,8 +108,8 @@ read_json(const struct search *s, const struct buf *body, const char *provider)
                        "%s sent credentials without a valid key and secret", provider);
     }
     expiration = json_string(j, "Expiration");
-    s->found->expires_s = expiration == NULL ? 0 : sts_parse_time(expiration);
-    if (expiration != NULL && s->found->expires_s == 0) {
+    s->found->expires_s = expiration == nullptr ? 0 : parse_utc_time(expiration);
+    if (expiration != nullptr && s->found->expires_s == 0) {
         return err_set(s->error, ERR_MALFORMED, "%s sent credentials with an invalid Expiration",
                        provider);
     }
@@ -125,7 +126,7 @@ from_instance_role(const struct search *s)
     OCF_BUF struct buf names = BUF_INIT(ROLE_NAME_MAX);
     OCF_BUF struct buf body = BUF_INIT_SECRET(AWS_SECRET_MAX);
     char path[sizeof(ROLE_PATH) + ROLE_NAME_MAX];
-    int rc = imds_get_one(s->chain->imds, ROLE_PATH, s->deadline, &names, s->error);
+    int rc = imds_get_one(s->providers->imds, ROLE_PATH, s->deadline, &names, s->error);
     int len = (int)strcspn(buf_str(&names), "\r\n");
 
     if (len > 0) {
@@ -135,7 +136,7 @@ from_instance_role(const struct search *s)
         }
         (void)snprintf(s->found->source, sizeof(s->found->source), "instance role %.*s", len,
                        names.data);
-        rc = imds_get_one(s->chain->imds, path, s->deadline, &body, s->error);
+        rc = imds_get_one(s->providers->imds, path, s->deadline, &body, s->error);
     }
     if (rc == -ERR_NOT_FOUND || (rc == 0 && len == 0)) {
         (void)err_set(s->error, ERR_NO_CREDENTIALS, "no IAM role on this instance");
@@ -148,8 +149,8 @@ from_instance_role(const struct search *s)
 static bool
 is_in_container(void)
 {
-    return aws_getenv("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI") != NULL ||
-           aws_getenv("AWS_CONTAINER_CREDENTIALS_FULL_URI") != NULL;
+    return aws_getenv("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI") != nullptr ||
+           aws_getenv("AWS_CONTAINER_CREDENTIALS_FULL_URI") != nullptr;
 }
 
 /*
@@ -173,7 +174,7 @@ is_allowed_container_url(const char *url)
     if (sscanf(url, "http://[%63[^]]]%n", host, &end) != 1) {
         (void)sscanf(url, "http://%63[^:/?#]%n", host, &end);
     }
-    if (end == 0 || strchr("/?#", url[end + strspn(url + end, ":0123456789")]) == NULL) {
+    if (end == 0 || strchr("/?#", url[end + strspn(url + end, ":0123456789")]) == nullptr) {
         return false;
     }
     for (size_t i = 0; addr_parse(host, &a) && i < ARRAY_LEN(networks); i++) {
@@ -191,9 +192,9 @@ add_container_authorization(struct http_job *job, struct err *e)
     const char *value = aws_getenv("AWS_CONTAINER_AUTHORIZATION_TOKEN");
     OCF_BUF struct buf token = BUF_INIT_SECRET(AWS_SECRET_MAX);
 
-    if (file != NULL) {
+    if (file != nullptr) {
         TRY(profile_read_file(file, &token, e));
-    } else if (value != NULL && buf_adds(&token, value) < 0) {
+    } else if (value != nullptr && buf_adds(&token, value) < 0) {
         return err_set(e, ERR_TOO_BIG, "container authorization token is too long");
     }
     if (!text_is_printable(buf_str(&token))) {
@@ -207,11 +208,10 @@ add_container_authorization(struct http_job *job, struct err *e)
 }
 
 static int
-classify_container_answer(void *arg, struct http_job *job)
+classify_container_answer(void *, struct http_job *job)
 {
     long status = job->x.answer.status;
 
-    (void)arg;
     if (job->error.code == 0 && status != 200) {
         return err_set(&job->error, status >= 500 ? ERR_SERVICE : ERR_NO_CREDENTIALS,
                        "container endpoint fails with HTTP status %ld", status);
@@ -231,14 +231,15 @@ from_container(const struct search *s)
                                                       .attempt_ms = CONTAINER_MS,
                                                       .direct = true,
                                                       .secret = true}};
-    int len = snprintf(job.url, HTTP_URL_MAX, "%s%s", relative != NULL ? CONTAINER_HOST : "",
-                       relative != NULL ? relative : getenv("AWS_CONTAINER_CREDENTIALS_FULL_URI"));
+    int len =
+        snprintf(job.url, HTTP_URL_MAX, "%s%s", relative != nullptr ? CONTAINER_HOST : "",
+                 relative != nullptr ? relative : getenv("AWS_CONTAINER_CREDENTIALS_FULL_URI"));
 
     if (!text_is_word(job.url)) {
         (void)err_set(s->error, ERR_PROFILE,
                       "invalid character in AWS_CONTAINER_CREDENTIALS_%s_URI (only printable ASCII "
                       "without blanks is allowed)",
-                      relative != NULL ? "RELATIVE" : "FULL");
+                      relative != nullptr ? "RELATIVE" : "FULL");
         return err_advise(s->error, FIX_ENVIRONMENT);
     }
     if (len >= HTTP_URL_MAX || !is_allowed_container_url(job.url)) {
@@ -248,7 +249,7 @@ from_container(const struct search *s)
         return err_advise(s->error, FIX_ENVIRONMENT);
     }
     TRY(add_container_authorization(&job, s->error));
-    if (http_retry_all(s->chain->imds->transport, &ops, &job, 1, s->deadline) < 0) {
+    if (http_retry_all(s->providers->imds->transport, &ops, &job, 1, s->deadline) < 0) {
         *s->error = job.error;
         return err_advise(s->error, "check the credentials agent of ECS or EKS");
     }
@@ -270,7 +271,7 @@ is_web_identity(struct buf *b)
         "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
     const char *part = buf_str(b);
 
-    while (b->len > 0 && strchr(" \t\r\n", b->data[b->len - 1]) != NULL) {
+    while (b->len > 0 && strchr(" \t\r\n", b->data[b->len - 1]) != nullptr) {
         b->data[--b->len] = '\0';
     }
     for (unsigned i = 0; i < 3; i++) {
@@ -294,7 +295,7 @@ from_web_identity(const struct search *s, struct sts_role role, const char *file
         return err_set(s->error, ERR_PROFILE, "%s is not a web identity token (JWT)", file);
     }
     role.web_identity_token = buf_str(&text);
-    return sts_assume_role(s->chain->session, NULL, &role, s->found, s->deadline, s->error);
+    return sts_assume_role(s->providers->session, nullptr, &role, s->found, s->deadline, s->error);
 }
 
 /* --- profiles -------------------------------------------------------------------------------- */
@@ -310,10 +311,10 @@ from_profile_source(const struct search *s, const struct profile_files *f, const
     const char *other = profile_value(f, profile, "source_profile");
     const char *provider = profile_value(f, profile, "credential_source");
 
-    if (other != NULL) {
+    if (other != nullptr) {
         return from_profile(s, f, other, depth + 1);
     }
-    if (provider == NULL) {
+    if (provider == nullptr) {
         return err_set(s->error, ERR_PROFILE,
                        "profile \"%.60s\" has role_arn without source_profile or credential_source",
                        profile);
@@ -342,19 +343,19 @@ from_profile_role(const struct search *s, const struct profile_files *f, const c
                             .session_name = profile_value(f, profile, "role_session_name")};
     uint64_t seconds = 0;
 
-    if (token_file != NULL) {
+    if (token_file != nullptr) {
         return from_web_identity(s, role, token_file);
     }
     role.external_id = profile_value(f, profile, "external_id");
     role.duration_s = profile_value(f, profile, "duration_seconds");
-    if (role.duration_s != NULL && (!parse_number(role.duration_s, &seconds) ||
-                                    seconds < DURATION_MIN_S || seconds > DURATION_MAX_S)) {
+    if (role.duration_s != nullptr && (!parse_number(role.duration_s, &seconds) ||
+                                       seconds < DURATION_MIN_S || seconds > DURATION_MAX_S)) {
         return err_set(s->error, ERR_PROFILE,
                        "profile \"%.60s\" has duration_seconds \"%.20s\", allowed is %d to %d",
                        profile, role.duration_s, DURATION_MIN_S, DURATION_MAX_S);
     }
     TRY(from_profile_source(s, f, profile, depth));
-    return sts_assume_role(s->chain->session, s->found, &role, s->found, s->deadline, s->error);
+    return sts_assume_role(s->providers->session, s->found, &role, s->found, s->deadline, s->error);
 }
 
 /* `depth` is the number of source_profile settings that have led to this profile. */
@@ -365,7 +366,7 @@ from_profile(const struct search *s, const struct profile_files *f, const char *
     const char *key = profile_value(f, profile, "aws_access_key_id");
     const char *secret = profile_value(f, profile, "aws_secret_access_key");
     const char *token = profile_value(f, profile, "aws_session_token");
-    bool has_keys = key != NULL && secret != NULL;
+    bool has_keys = key != nullptr && secret != nullptr;
 
     if (depth >= PROFILE_DEPTH) {
         return err_set(s->error, ERR_PROFILE,
@@ -380,12 +381,12 @@ from_profile(const struct search *s, const struct profile_files *f, const char *
      * If a source profile has both keys and a role, use the keys, as the SDKs do. This allows a
      * profile to name itself as source_profile, and to assume its role with its own keys.
      */
-    if (profile_value(f, profile, "role_arn") != NULL && (depth == 0 || !has_keys)) {
+    if (profile_value(f, profile, "role_arn") != nullptr && (depth == 0 || !has_keys)) {
         return from_profile_role(s, f, profile, depth);
     }
-    if (!has_keys && (profile_value(f, profile, "credential_process") != NULL ||
-                      profile_value(f, profile, "sso_session") != NULL ||
-                      profile_value(f, profile, "sso_account_id") != NULL)) {
+    if (!has_keys && (profile_value(f, profile, "credential_process") != nullptr ||
+                      profile_value(f, profile, "sso_session") != nullptr ||
+                      profile_value(f, profile, "sso_account_id") != nullptr)) {
         (void)err_set(s->error, ERR_PROFILE,
                       "profile \"%.60s\" uses unsupported credential_process or SSO", profile);
         return err_advise(s->error, "use keys or a role");
@@ -421,7 +422,7 @@ has_credential_settings(const struct profile_files *f, const char *profile)
         "credential_process", "login_session"};
 
     for (size_t i = 0; i < ARRAY_LEN(keys); i++) {
-        if (profile_value(f, profile, keys[i]) != NULL) {
+        if (profile_value(f, profile, keys[i]) != nullptr) {
             return true;
         }
     }
@@ -435,12 +436,12 @@ has_credential_settings(const struct profile_files *f, const char *profile)
 static int
 from_files(const struct search *s, const char *named)
 {
-    const char *profile = named != NULL ? named : "default";
-    OCF_CLEANUP(profile_files_done) struct profile_files f = {0};
+    const char *profile = named != nullptr ? named : "default";
+    OCF_CLEANUP(profile_files_done) struct profile_files f = {};
     unsigned line = 0;
     int rc = 0;
 
-    TRY(profile_files_read(s->chain->options.credentials_file, &f, s->error));
+    TRY(profile_files_read(s->providers->options->credentials_file, &f, s->error));
     line = has_credential_settings(&f, profile) ? 0 : profile_line_with_keys(&f, profile);
     if (line > 0 && f.damage.code == 0) {
         /* The user wants these keys. The instance role may have other permissions. */
@@ -449,7 +450,7 @@ from_files(const struct search *s, const char *named)
         return err_advise(s->error, "write aws_access_key_id=KEY, without export");
     }
     if (f.damage.code == 0 && !has_credential_settings(&f, profile) &&
-        (named == NULL || profile_exists(&f, profile))) {
+        (named == nullptr || profile_exists(&f, profile))) {
         return SILENT_PROFILE;
     }
     rc = from_profile(s, &f, profile, 0);
@@ -477,18 +478,27 @@ from_instance_role_or_default(const struct search *s)
     int rc = SILENT_PROFILE;
 
     if ((role_rc == -ERR_NO_CREDENTIALS && !has_role) || role_rc == -ERR_IMDS_DISABLED) {
-        rc = from_files(s, NULL);
+        rc = from_files(s, nullptr);
     }
     return rc == SILENT_PROFILE ? role_rc : rc;
 }
 
+const char *
+credentials_profile(const struct credentials_options *options)
+{
+    const char *profile =
+        options->profile != nullptr ? options->profile : aws_getenv("AWS_PROFILE");
+
+    return profile == nullptr && options->credentials_file != nullptr ? "default" : profile;
+}
+
 int
-providers_search(const struct credential_chain *c, struct deadline d, struct aws_credentials *ret,
+providers_search(const struct providers *p, struct deadline d, struct aws_credentials *ret,
                  struct err *e)
 {
-    const struct search s = {.chain = c, .deadline = d, .found = ret, .error = e};
-    bool has_parameter = c->options.profile != NULL || c->options.credentials_file != NULL;
-    const char *profile = credentials_profile(&c->options);
+    const struct search s = {.providers = p, .deadline = d, .found = ret, .error = e};
+    bool has_parameter = p->options->profile != nullptr || p->options->credentials_file != nullptr;
+    const char *profile = credentials_profile(p->options);
     const struct sts_role web_role = {.role_arn = aws_getenv("AWS_ROLE_ARN")};
     const char *token_file = aws_getenv("AWS_WEB_IDENTITY_TOKEN_FILE");
     int rc = 0;
@@ -497,15 +507,15 @@ providers_search(const struct credential_chain *c, struct deadline d, struct aws
      * If AWS_ACCESS_KEY_ID is set without AWS_SECRET_ACCESS_KEY, use the profile that AWS_PROFILE
      * names. If AWS_PROFILE is not set either, from_environment() reports the missing key.
      */
-    if (c->options.access_key != NULL ||
-        (!has_parameter && aws_getenv("AWS_ACCESS_KEY_ID") != NULL &&
-         (aws_getenv("AWS_SECRET_ACCESS_KEY") != NULL || profile == NULL))) {
+    if (p->options->access_key != nullptr ||
+        (!has_parameter && aws_getenv("AWS_ACCESS_KEY_ID") != nullptr &&
+         (aws_getenv("AWS_SECRET_ACCESS_KEY") != nullptr || profile == nullptr))) {
         return from_environment(&s);
     }
-    if (profile == NULL && web_role.role_arn != NULL && token_file != NULL) {
+    if (profile == nullptr && web_role.role_arn != nullptr && token_file != nullptr) {
         return from_web_identity(&s, web_role, token_file);
     }
-    if (profile == NULL) {
+    if (profile == nullptr) {
         return is_in_container() ? from_container(&s) : from_instance_role_or_default(&s);
     }
     rc = from_files(&s, profile);

@@ -2,7 +2,35 @@
 #ifndef OCF_AWS_CREDENTIAL_PROVIDERS_H
 #define OCF_AWS_CREDENTIAL_PROVIDERS_H
 
-#include "aws/credentials.h"
+#include "aws/call.h"
+#include "aws/imds.h"
+
+/*
+ * The resource parameters that select credentials. A parameter that is not set is NULL. The caller
+ * owns the strings.
+ */
+struct credentials_options {
+    const char *profile;
+    const char *credentials_file;
+    const char *access_key; /* with secret_key; they replace the keys of step 2 */
+    const char *secret_key;
+    const char *role_arn;
+    const char *external_id;
+};
+
+/* The settings and clients that the providers use. */
+struct providers {
+    const struct credentials_options *options;
+    const struct aws_session *session; /* for calls to STS */
+    struct imds *imds;
+};
+
+/*!
+ * \brief Find the profile that the user has named, in the parameters or in AWS_PROFILE
+ *
+ * \return "default" when only a credentials file is named; NULL when nothing is named
+ */
+const char *credentials_profile(const struct credentials_options *options);
 
 /*!
  * \brief Search the credential providers in the order that credentials.h describes
@@ -14,7 +42,7 @@
  * \return 0; -ERR_NO_CREDENTIALS when no provider has credentials; -ERR_PROFILE for invalid
  *         settings; or an error from the service that was called
  */
-int providers_search(const struct credential_chain *c, struct deadline d,
-                     struct aws_credentials *ret, struct err *e) OCF_MUST_CHECK;
+int providers_search(const struct providers *p, struct deadline d, struct aws_credentials *ret,
+                     struct err *e) OCF_MUST_CHECK;
 
 #endif

@@ -6,7 +6,6 @@
  */
 #include "aws/credentials.h"
 
-#include "aws/credential_providers.h"
 #include "aws/sts.h"
 #include "base/log.h"
 #include "base/parse.h"
@@ -18,21 +17,14 @@
  * Credentials are renewed when a quarter of their lifetime is left. That margin is kept within the
  * two limits below.
  */
-#define RENEW_BEFORE_MIN_S 300
-#define RENEW_BEFORE_MAX_S 3600
+constexpr int RENEW_BEFORE_MIN_S = 300;
+constexpr int RENEW_BEFORE_MAX_S = 3600;
 
-#define RENEW_PAUSE_S    60   /* after a failed renewal, all agents of the node wait this long */
-#define RENEW_ATTEMPT_MS 3000 /* timeout of a renewal if the old credentials still work */
-#define RENEW_AGAIN_S    10   /* minimum time between two renewals by this process */
-#define CACHE_KEY_MAX    16384
-
-const char *
-credentials_profile(const struct credentials_options *options)
-{
-    const char *profile = options->profile != NULL ? options->profile : aws_getenv("AWS_PROFILE");
-
-    return profile == NULL && options->credentials_file != NULL ? "default" : profile;
-}
+/* After a failed renewal, all agents of the node wait this long. */
+constexpr int RENEW_PAUSE_S = 60;
+constexpr int RENEW_ATTEMPT_MS = 3000; /* timeout of a renewal if the old credentials still work */
+constexpr int RENEW_AGAIN_S = 10;      /* minimum time between two renewals by this process */
+constexpr int CACHE_KEY_MAX = 16384;
 
 void
 credentials_init(struct credential_chain *c, struct credentials_options options,
@@ -63,25 +55,25 @@ enum { KEY_ID, SECRET, TOKEN, EXPIRES, SOURCE, RENEW, N_LINES };
 static int
 make_cache_key(const struct credential_chain *c, struct buf *ret)
 {
-    const char *parts[] = {c->options.profile != NULL ? c->options.profile : getenv("AWS_PROFILE"),
-                           c->options.credentials_file,
-                           c->options.role_arn,
-                           c->options.external_id,
-                           c->imds->base_url,
-                           c->options.access_key != NULL ? c->options.access_key
-                                                         : getenv("AWS_ACCESS_KEY_ID"),
-                           getenv("AWS_ROLE_ARN"),
-                           getenv("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI"),
-                           getenv("AWS_CONTAINER_CREDENTIALS_FULL_URI"),
-                           getenv("AWS_WEB_IDENTITY_TOKEN_FILE"),
-                           getenv("AWS_SHARED_CREDENTIALS_FILE"),
-                           getenv("AWS_CONFIG_FILE"),
-                           c->session->region,
-                           c->session->endpoint_url};
+    const char *parts[] = {
+        c->options.profile != nullptr ? c->options.profile : getenv("AWS_PROFILE"),
+        c->options.credentials_file,
+        c->options.role_arn,
+        c->options.external_id,
+        c->imds->base_url,
+        c->options.access_key != nullptr ? c->options.access_key : getenv("AWS_ACCESS_KEY_ID"),
+        getenv("AWS_ROLE_ARN"),
+        getenv("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI"),
+        getenv("AWS_CONTAINER_CREDENTIALS_FULL_URI"),
+        getenv("AWS_WEB_IDENTITY_TOKEN_FILE"),
+        getenv("AWS_SHARED_CREDENTIALS_FILE"),
+        getenv("AWS_CONFIG_FILE"),
+        c->session->region,
+        c->session->endpoint_url};
 
     buf_adds(ret, "credentials");
     for (size_t i = 0; i < ARRAY_LEN(parts); i++) {
-        TRY(buf_addf(ret, "\n%s", parts[i] == NULL ? "" : parts[i]));
+        TRY(buf_addf(ret, "\n%s", parts[i] == nullptr ? "" : parts[i]));
     }
     return 0;
 }
@@ -109,7 +101,7 @@ read_cache(struct credential_chain *c)
     OCF_BUF struct buf key = BUF_INIT(CACHE_KEY_MAX);
     OCF_BUF struct buf text = BUF_INIT_SECRET(CACHE_ENTRY_MAX);
     const char *lines[N_LINES];
-    char *rest = NULL;
+    char *rest = nullptr;
     uint64_t expires_s = 0;
     uint64_t renew_s = 0;
 
@@ -121,7 +113,7 @@ read_cache(struct credential_chain *c)
         lines[i] = strsep(&rest, "\n");
     }
     /* lines[RENEW] is NULL only if the entry has fewer than five complete lines. */
-    if (lines[RENEW] == NULL || !parse_number(lines[EXPIRES], &expires_s) || expires_s == 0 ||
+    if (lines[RENEW] == nullptr || !parse_number(lines[EXPIRES], &expires_s) || expires_s == 0 ||
         aws_credentials_set(&c->current, lines[KEY_ID], lines[SECRET], lines[TOKEN]) < 0) {
         return;
     }
@@ -159,7 +151,7 @@ assume_role(const struct credential_chain *c, struct deadline d, struct aws_cred
     const struct credentials_options without_role = {
         .profile = c->options.profile, .credentials_file = c->options.credentials_file};
     OCF_CLEANUP(credentials_done) struct credential_chain chain;
-    const struct aws_credentials *base = NULL;
+    const struct aws_credentials *base = nullptr;
     int rc = 0;
 
     credentials_init(&chain, without_role, c->session, c->imds);
@@ -167,7 +159,7 @@ assume_role(const struct credential_chain *c, struct deadline d, struct aws_cred
     if (rc == 0) {
         rc = sts_assume_role(c->session, base, &role, ret, d, e);
     }
-    if (rc == -ERR_CREDENTIALS && base != NULL && base->expires_s != 0) {
+    if (rc == -ERR_CREDENTIALS && base != nullptr && base->expires_s != 0) {
         rc = credentials_get(&chain, true, d, &base, e);
         if (rc == 0) {
             rc = sts_assume_role(c->session, base, &role, ret, d, e);
@@ -183,15 +175,17 @@ assume_role(const struct credential_chain *c, struct deadline d, struct aws_cred
 static int
 fetch(struct credential_chain *c, int64_t now_s, struct deadline d, struct err *e)
 {
-    OCF_CLEANUP(aws_credentials_done) struct aws_credentials found = {0};
+    OCF_CLEANUP(aws_credentials_done) struct aws_credentials found = {};
     int64_t before_s = 0;
 
-    TRY(c->options.role_arn != NULL ? assume_role(c, d, &found, e)
-                                    : providers_search(c, d, &found, e));
+    TRY(c->options.role_arn != nullptr
+            ? assume_role(c, d, &found, e)
+            : providers_search(&(struct providers){&c->options, c->session, c->imds}, d, &found,
+                               e));
     log_debug("credentials from %s", found.source);
     aws_credentials_done(&c->current);
     c->current = found;
-    found = (struct aws_credentials){0};
+    found = (struct aws_credentials){};
     before_s = MAX(RENEW_BEFORE_MIN_S, (c->current.expires_s - now_s) / 4);
     before_s = MIN(RENEW_BEFORE_MAX_S, before_s);
     c->renew_s = c->current.expires_s == 0 ? INT64_MAX : c->current.expires_s - before_s;
@@ -259,7 +253,7 @@ credentials_get(void *arg, bool renew, struct deadline d, const struct aws_crede
     struct credential_chain *c = arg;
     int64_t now_s = deadline_wall_s(d) + c->session->skew_s;
     /* renew_or_keep() can store an error and still succeed, so keep its error separate from `e`. */
-    struct err failure = {0};
+    struct err failure = {};
     int rc = 0;
 
     if (!renew && c->current.access_key_id.len == 0) {

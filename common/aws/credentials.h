@@ -2,8 +2,7 @@
 #ifndef OCF_AWS_CREDENTIALS_H
 #define OCF_AWS_CREDENTIALS_H
 
-#include "aws/call.h"
-#include "aws/imds.h"
+#include "aws/credential_providers.h"
 
 /*
  * Credentials for AWS calls. They come from the first available provider in this list:
@@ -26,19 +25,6 @@
  * Source: AWS SDKs and Tools Reference Guide, "Standardized credential providers".
  */
 
-/*
- * The resource parameters that select credentials. A parameter that is not set is NULL. The caller
- * owns the strings.
- */
-struct credentials_options {
-    const char *profile;
-    const char *credentials_file;
-    const char *access_key; /* with secret_key; they replace the keys of step 2 */
-    const char *secret_key;
-    const char *role_arn;
-    const char *external_id;
-};
-
 /* The credential provider chain, with its cached credentials. */
 struct credential_chain {
     struct credentials_options options;
@@ -49,13 +35,6 @@ struct credential_chain {
     int64_t renew_s;         /* when to renew `current`: seconds since 1970 by AWS's clock */
     uint64_t renew_again_ms; /* earliest monotonic time to replace rejected credentials again */
 };
-
-/*!
- * \brief Find the profile that the user has named, in the parameters or in AWS_PROFILE
- *
- * \return "default" when only a credentials file is named; NULL when nothing is named
- */
-const char *credentials_profile(const struct credentials_options *options);
 
 /*!
  * \brief Set up a chain. The memory that the arguments point to must stay valid until

@@ -8,9 +8,9 @@
 #include <ctype.h>
 #include <stdio.h>
 
-#define LABEL_MAX  63  /* maximum number of bytes in a label */
-#define WIRE_MAX   255 /* maximum length of a name in a DNS message (RFC 1035) */
-#define ESCAPE_LEN 4   /* length of an escape such as "\052" */
+constexpr int LABEL_MAX = 63; /* maximum number of bytes in a label */
+constexpr int WIRE_MAX = 255; /* maximum length of a name in a DNS message (RFC 1035) */
+#define ESCAPE_LEN 4          /* length of an escape such as "\052" */
 
 /* Read one character or octal escape, and advance *text. Returns the byte, or -1 if invalid. */
 static int

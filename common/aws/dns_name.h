@@ -11,7 +11,8 @@
  * Source: Route 53 Developer Guide, "DNS domain name format".
  */
 
-#define DNS_NAME_MAX 1025 /* buffer size for a canonical name in which every byte is escaped */
+/* Buffer size for a canonical name in which every byte is escaped. */
+constexpr int DNS_NAME_MAX = 1025;
 
 /*!
  * \brief Convert a name to canonical form: "*.Example.com" becomes "\052.example.com."

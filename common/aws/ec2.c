@@ -11,9 +11,10 @@
 #include <stdio.h>
 #include <sys/param.h>
 
-#define ROUTES_MAX      1200 /* routes per table (AWS allows at most 1000) */
-#define DESTINATION_MAX 64   /* maximum number of destinations in a filter; EC2 accepts 200 */
-#define PAGE_DIVISOR    5    /* divide the page size by this if an answer is too big */
+constexpr int ROUTES_MAX = 1200; /* routes per table (AWS allows at most 1000) */
+/* Maximum number of destinations in a filter; EC2 accepts 200. */
+constexpr int DESTINATION_MAX = 64;
+constexpr int PAGE_DIVISOR = 5; /* divide the page size by this if an answer is too big */
 
 const struct aws_service ec2_service = {
     .prefix = "ec2", .env_name = "EC2", .version = "2016-11-15"};
@@ -43,7 +44,7 @@ void
 ec2_ids_done(struct ec2_ids *ids)
 {
     free(ids->items);
-    *ids = (struct ec2_ids){0};
+    *ids = (struct ec2_ids){};
 }
 
 bool
@@ -61,7 +62,7 @@ ec2_route_tables_done(struct ec2_route_tables *t)
         ec2_ids_done(&t->tables[i].subnets);
     }
     free(t->tables);
-    *t = (struct ec2_route_tables){0};
+    *t = (struct ec2_route_tables){};
 }
 
 bool
@@ -69,7 +70,7 @@ ec2_copy_id(const struct xml_node *item, const char *name, const char *prefix, c
 {
     const char *id = xml_text(item, name);
 
-    if (id == NULL || !resource_id_is(id, prefix)) {
+    if (id == nullptr || !resource_id_is(id, prefix)) {
         return false;
     }
     (void)snprintf(ret, AWS_ID_MAX, "%s", id);
@@ -79,7 +80,7 @@ ec2_copy_id(const struct xml_node *item, const char *name, const char *prefix, c
 const struct ec2_route_table *
 ec2_table_of_subnet(const struct ec2_route_tables *all, const char *subnet_id)
 {
-    const struct ec2_route_table *main_table = NULL;
+    const struct ec2_route_table *main_table = nullptr;
 
     for (size_t i = 0; i < all->n; i++) {
         const struct ec2_route_table *t = &all->tables[i];
@@ -102,19 +103,19 @@ ec2_find_route(const struct ec2_route_table *t, const struct addr *destination)
             return &t->routes[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 const struct ec2_route *
 ec2_lookup_route(const struct ec2_route_table *t, const struct addr *address)
 {
-    const struct ec2_route *best = NULL;
+    const struct ec2_route *best = nullptr;
 
     for (size_t i = 0; i < t->n_routes; i++) {
         const struct ec2_route *r = &t->routes[i];
 
         if (addr_contains(&r->destination, address) &&
-            (best == NULL || r->destination.prefix_len > best->destination.prefix_len)) {
+            (best == nullptr || r->destination.prefix_len > best->destination.prefix_len)) {
             best = r;
         }
     }
@@ -142,12 +143,12 @@ add_filters(struct aws_call *c, const struct ec2_table_query *q)
 {
     unsigned n = 0;
 
-    if (q->vpc_id != NULL) {
+    if (q->vpc_id != nullptr) {
         ec2_add_filter(c, ++n, "vpc-id", q->vpc_id);
     }
-    if (q->subnet_id != NULL && q->subnet_id[0] == '\0') {
+    if (q->subnet_id != nullptr && q->subnet_id[0] == '\0') {
         ec2_add_filter(c, ++n, "association.main", "true");
-    } else if (q->subnet_id != NULL) {
+    } else if (q->subnet_id != nullptr) {
         ec2_add_filter(c, ++n, "association.subnet-id", q->subnet_id);
     }
     if (!can_filter_by_destination(q)) {
@@ -184,7 +185,7 @@ target_of(const struct xml_node *route)
     for (size_t i = 0; i < ARRAY_LEN(names); i++) {
         const char *text = xml_text(route, names[i]);
 
-        if (text != NULL && *text != '\0') {
+        if (text != nullptr && *text != '\0') {
             return text;
         }
     }
@@ -200,15 +201,15 @@ take_route(const struct xml_node *n, const struct ec2_table_query *q, struct ec2
     const char *destination = xml_text(n, "destinationCidrBlock");
     const char *origin = xml_text(n, "origin");
 
-    if (destination == NULL) {
+    if (destination == nullptr) {
         destination = xml_text(n, "destinationIpv6CidrBlock");
     }
     ret->blackhole = !xml_is(n, "state", "active");
-    ret->propagated = origin != NULL && strcmp(origin, "CreateRoute") != 0 &&
+    ret->propagated = origin != nullptr && strcmp(origin, "CreateRoute") != 0 &&
                       strcmp(origin, "CreateRouteTable") != 0;
     (void)snprintf(ret->target, sizeof(ret->target), "%s", target_of(n));
     (void)!ec2_copy_id(n, "instanceId", "i", ret->instance_id);
-    if (destination == NULL || !addr_parse_cidr(destination, &ret->destination)) {
+    if (destination == nullptr || !addr_parse_cidr(destination, &ret->destination)) {
         return false;
     }
     if (addr_is_among(&ret->destination, q->destinations, q->n_destinations)) {
@@ -226,7 +227,7 @@ add_route(struct ec2_route_table *t, const struct ec2_route *r)
 {
     const struct ec2_route *old = ec2_find_route(t, &r->destination);
 
-    if (old == NULL) {
+    if (old == nullptr) {
         return ARRAY_ADD(&t->routes, &t->n_routes, ROUTES_MAX, r);
     }
     if (!r->propagated || old->propagated) {
@@ -238,11 +239,11 @@ add_route(struct ec2_route_table *t, const struct ec2_route *r)
 static int
 read_routes(const struct xml_node *item, const struct ec2_table_query *q, struct ec2_route_table *t)
 {
-    for (const struct xml_node *n = xml_first(xml_find(item, "routeSet")); n != NULL;
+    for (const struct xml_node *n = xml_first(xml_find(item, "routeSet")); n != nullptr;
          n = xml_next(n)) {
         struct ec2_route r = {.blackhole = false};
 
-        t->has_prefix_lists |= q->every_route && xml_text(n, "destinationPrefixListId") != NULL;
+        t->has_prefix_lists |= q->every_route && xml_text(n, "destinationPrefixListId") != nullptr;
         if (t->via_tgw[0] == '\0' && !ec2_copy_id(n, "transitGatewayId", "tgw", t->via_tgw)) {
             t->via_tgw[0] = '\0';
         }
@@ -262,11 +263,11 @@ read_routes(const struct xml_node *item, const struct ec2_table_query *q, struct
 static void
 read_associations(const struct xml_node *item, struct ec2_route_table *t)
 {
-    for (const struct xml_node *n = xml_first(xml_find(item, "associationSet")); n != NULL;
+    for (const struct xml_node *n = xml_first(xml_find(item, "associationSet")); n != nullptr;
          n = xml_next(n)) {
         char subnet_id[AWS_ID_MAX];
 
-        if (xml_text(n, "associationState/state") != NULL &&
+        if (xml_text(n, "associationState/state") != nullptr &&
             !xml_is(n, "associationState/state", "associated") &&
             !xml_is(n, "associationState/state", "associating")) {
             continue;
@@ -287,7 +288,7 @@ read_table(const struct xml_node *item, const struct ec2_table_query *q,
            struct ec2_route_tables *all)
 {
     const char *owner = xml_text(item, "ownerId");
-    struct ec2_route_table t = {0};
+    struct ec2_route_table t = {};
     int rc = 0;
 
     if (!ec2_copy_id(item, "routeTableId", "rtb", t.id) ||
@@ -299,7 +300,7 @@ read_table(const struct xml_node *item, const struct ec2_table_query *q,
             return read_routes(item, q, &all->tables[i]);
         }
     }
-    (void)snprintf(t.owner, sizeof(t.owner), "%s", owner == NULL ? "" : owner);
+    (void)snprintf(t.owner, sizeof(t.owner), "%s", owner == nullptr ? "" : owner);
     rc = read_routes(item, q, &t);
     if (rc == 0 && (t.n_routes > 0 || q->n_ids > 0)) {
         rc = ARRAY_ADD(&all->tables, &all->n, EC2_TABLES_MAX, &t);
@@ -386,7 +387,7 @@ ec2_pages_ask(const struct ec2_pages *p, struct aws_call *c)
     char size[16];
 
     (void)snprintf(size, sizeof(size), "%u", p->size);
-    aws_call_param(c, p->size == 0 ? NULL : size, "MaxResults");
+    aws_call_param(c, p->size == 0 ? nullptr : size, "MaxResults");
     if (p->token[0] != '\0') {
         aws_call_param(c, p->token, "NextToken");
     }
@@ -395,12 +396,12 @@ ec2_pages_ask(const struct ec2_pages *p, struct aws_call *c)
 int
 ec2_pages_next(struct ec2_pages *p, const struct aws_call *c, struct err *e)
 {
-    const char *next = xml_text(xml_root(c->answer, NULL), "nextToken");
+    const char *next = xml_text(xml_root(c->answer, nullptr), "nextToken");
 
-    if (next != NULL && strlen(next) >= EC2_TOKEN_MAX) {
+    if (next != nullptr && strlen(next) >= EC2_TOKEN_MAX) {
         return aws_invalid_reply(e, ERR_MALFORMED, "%s: nextToken is too long", c->action);
     }
-    (void)snprintf(p->token, EC2_TOKEN_MAX, "%s", next == NULL ? "" : next);
+    (void)snprintf(p->token, EC2_TOKEN_MAX, "%s", next == nullptr ? "" : next);
     p->ended = p->token[0] == '\0';
     if (++p->n_read == EC2_PAGES_MAX && !p->ended) {
         return err_set(e, ERR_TOO_BIG, "%s: more than %d pages", c->action, EC2_PAGES_MAX);
@@ -418,7 +419,7 @@ ec2_pages_begin_again(struct ec2_pages *p, const struct err *e)
         return true;
     }
     if (p->token[0] != '\0' && !p->token_refused && e->code == -ERR_REJECTED &&
-        strcasestr(e->text, "token") != NULL) {
+        strcasestr(e->text, "token") != nullptr) {
         *p = EC2_PAGES(p->size);
         p->token_refused = true;
         return true;
@@ -433,10 +434,10 @@ ec2_read_route_tables(const struct aws_call *c, const struct ec2_table_query *q,
     const struct xml_node *set =
         xml_find(xml_root(c->answer, "DescribeRouteTablesResponse"), "routeTableSet");
 
-    if (set == NULL) {
+    if (set == nullptr) {
         return aws_invalid_reply(e, ERR_MALFORMED, "%s: answer has no routeTableSet", c->action);
     }
-    for (const struct xml_node *n = xml_first(set); n != NULL; n = xml_next(n)) {
+    for (const struct xml_node *n = xml_first(set); n != nullptr; n = xml_next(n)) {
         int rc = read_table(n, q, all);
 
         if (rc < 0) {
@@ -451,7 +452,7 @@ ec2_describe_route_tables(struct aws_session *s, const struct ec2_table_query *q
                           struct ec2_route_tables *ret, struct deadline d, struct err *e)
 {
     struct ec2_pages pages = EC2_PAGES(EC2_TABLES_PAGE);
-    OCF_CLEANUP(ec2_route_tables_done) struct ec2_route_tables all = {0};
+    OCF_CLEANUP(ec2_route_tables_done) struct ec2_route_tables all = {};
 
     while (!pages.ended) {
         OCF_AWS_CALL struct aws_call c;
@@ -467,7 +468,7 @@ ec2_describe_route_tables(struct aws_session *s, const struct ec2_table_query *q
         }
     }
     *ret = all;
-    all = (struct ec2_route_tables){0};
+    all = (struct ec2_route_tables){};
     return 0;
 }
 
@@ -483,7 +484,7 @@ void
 ec2_settle_dry_run(struct err *e)
 {
     if (strcmp(e->aws_code, "DryRunOperation") == 0) {
-        *e = (struct err){0};
+        *e = (struct err){};
     }
 }
 
@@ -492,7 +493,7 @@ ec2_get_source_dest_check(struct aws_session *s, const char *eni_id, bool *ret, 
                           struct err *e)
 {
     OCF_AWS_CALL struct aws_call c;
-    const struct xml_node *item = NULL;
+    const struct xml_node *item = nullptr;
 
     aws_call_init(&c, &ec2_service, "DescribeNetworkInterfaces");
     aws_call_param(&c, eni_id, "NetworkInterfaceId.1");

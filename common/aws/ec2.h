@@ -17,7 +17,7 @@ extern const struct aws_service ec2_service;
  * EC2 may return stale data for some seconds after a write. A read that is made OCF_READ_LAG_MS
  * after a write is sure to show the write.
  */
-#define OCF_READ_LAG_MS 20000
+constexpr int OCF_READ_LAG_MS = 20000;
 
 /*! \brief Add a filter and its first value to a call. Filters are numbered from 1. */
 void ec2_add_filter(struct aws_call *c, unsigned number, const char *name, const char *value);
@@ -44,8 +44,9 @@ void ec2_ids_done(struct ec2_ids *ids);
 /*! \brief Whether a read by id may succeed after a list has failed with this error. */
 bool ec2_may_answer_by_id(int code);
 
-#define EC2_TARGET_MAX 96   /* size of a route's target: an id, or the ARN of a core network */
-#define EC2_TABLES_MAX 1000 /* tables per region; the default quota is 200 for each VPC */
+/* Size of a route's target: an id, or the ARN of a core network. */
+constexpr int EC2_TARGET_MAX = 96;
+constexpr int EC2_TABLES_MAX = 1000; /* tables per region; the default quota is 200 for each VPC */
 
 struct ec2_route {
     struct addr destination;
@@ -155,15 +156,15 @@ int ec2_describe_route_tables(struct aws_session *s, const struct ec2_table_quer
 bool ec2_copy_id(const struct xml_node *item, const char *name, const char *prefix,
                  char ret[AWS_ID_MAX]) OCF_MUST_CHECK;
 
-#define EC2_TOKEN_MAX 1024
-#define EC2_PAGES_MAX 200
+constexpr int EC2_TOKEN_MAX = 1024;
+constexpr int EC2_PAGES_MAX = 200;
 
 /*
  * Number of route tables in a page. 25 tables with 200 routes each fit into one answer. If an
  * answer is too big, the page size is reduced to 5 tables. Five tables fit into one answer even
  * with 1,000 routes each, the maximum that AWS allows.
  */
-#define EC2_TABLES_PAGE 25
+constexpr int EC2_TABLES_PAGE = 25;
 
 /*
  * The state of a describe call whose answer comes in several pages. Set up with EC2_PAGES(max);
@@ -179,7 +180,7 @@ struct ec2_pages {
     bool ended;                /* all pages have been read */
 };
 
-#define EC2_PAGE_MIN   5 /* smallest page size (MaxResults) that EC2 accepts */
+constexpr int EC2_PAGE_MIN = 5; /* smallest page size (MaxResults) that EC2 accepts */
 #define EC2_PAGES(max) ((struct ec2_pages){.size = (max)})
 
 /*! \brief Add MaxResults and NextToken for the next page to a call. */

@@ -12,7 +12,7 @@ copy_optional_id(const struct xml_node *item, const char *name, const char *pref
     const char *text = xml_text(item, name);
 
     ret[0] = '\0';
-    return text == NULL || *text == '\0' || ec2_copy_id(item, name, prefix, ret);
+    return text == nullptr || *text == '\0' || ec2_copy_id(item, name, prefix, ret);
 }
 
 static bool
@@ -21,11 +21,11 @@ read_elastic_ip(const struct xml_node *item, struct ec2_elastic_ip *ret)
     const char *public_ip = xml_text(item, "publicIp");
     const char *private_ip = xml_text(item, "privateIpAddress");
 
-    return public_ip != NULL && addr_parse(public_ip, &ret->public_ip) &&
+    return public_ip != nullptr && addr_parse(public_ip, &ret->public_ip) &&
            ec2_copy_id(item, "allocationId", "eipalloc", ret->allocation_id) &&
            copy_optional_id(item, "associationId", "eipassoc", ret->association_id) &&
            copy_optional_id(item, "networkInterfaceId", "eni", ret->eni_id) &&
-           (private_ip == NULL || addr_parse(private_ip, &ret->private_ip));
+           (private_ip == nullptr || addr_parse(private_ip, &ret->private_ip));
 }
 
 int
@@ -36,14 +36,14 @@ ec2_describe_elastic_ip(struct aws_session *s, const char *allocation_id,
     bool by_id = allocation_id[0] != '\0';
     const char *name = by_id ? allocation_id : ADDR_TEXT(public_ip);
     OCF_AWS_CALL struct aws_call c;
-    const struct xml_node *item = NULL;
-    struct ec2_elastic_ip found = {0};
+    const struct xml_node *item = nullptr;
+    struct ec2_elastic_ip found = {};
 
     aws_call_init(&c, &ec2_service, "DescribeAddresses");
     aws_call_param(&c, name, by_id ? "AllocationId.1" : "PublicIp.1");
     TRY(aws_call_one(s, &c, d, e));
     item = xml_find(xml_root(c.answer, "DescribeAddressesResponse"), "addressesSet/item");
-    if (item == NULL || !read_elastic_ip(item, &found) ||
+    if (item == nullptr || !read_elastic_ip(item, &found) ||
         strcmp(by_id ? found.allocation_id : ADDR_TEXT(&found.public_ip), name) != 0) {
         return aws_invalid_reply(e, ERR_MALFORMED,
                                  "DescribeAddresses: the answer does not contain %s", name);
@@ -80,12 +80,12 @@ read_owner(const struct xml_node *eni, const struct family *f, const struct addr
         !copy_optional_id(eni, "attachment/instanceId", "i", owner.instance_id)) {
         return -ERR_MALFORMED;
     }
-    for (const struct xml_node *item = xml_first(xml_find(eni, f->set)); item != NULL;
+    for (const struct xml_node *item = xml_first(xml_find(eni, f->set)); item != nullptr;
          item = xml_next(item)) {
         const char *text = xml_text(item, f->member);
         struct addr a;
 
-        if (text == NULL || !addr_parse(text, &a)) {
+        if (text == nullptr || !addr_parse(text, &a)) {
             return -ERR_MALFORMED;
         }
         for (size_t i = 0; i < n; i++) {
@@ -104,9 +104,10 @@ read_owners(const struct aws_call *c, const struct family *f, const struct addr 
 {
     const struct xml_node *set =
         xml_find(xml_root(c->answer, "DescribeNetworkInterfacesResponse"), "networkInterfaceSet");
-    int rc = set == NULL ? -ERR_MALFORMED : 0;
+    int rc = set == nullptr ? -ERR_MALFORMED : 0;
 
-    for (const struct xml_node *eni = xml_first(set); rc == 0 && eni != NULL; eni = xml_next(eni)) {
+    for (const struct xml_node *eni = xml_first(set); rc == 0 && eni != nullptr;
+         eni = xml_next(eni)) {
         rc = read_owner(eni, f, addrs, n, ret);
     }
     return rc < 0 ? aws_invalid_reply(e, (enum err_code) - rc, "%s: %s", c->action, err_text(rc))
@@ -117,7 +118,7 @@ int
 ec2_find_address_owners(struct aws_session *s, const char *vpc_id, const struct addr *addrs,
                         size_t n, struct ec2_address_owner *ret, struct deadline d, struct err *e)
 {
-    struct ec2_address_owner found[ADDR_LIST_MAX] = {0};
+    struct ec2_address_owner found[ADDR_LIST_MAX] = {};
     struct aws_call calls[ARRAY_LEN(families)];
     const struct family *of[ARRAY_LEN(families)];
     size_t n_calls = 0;

@@ -6,13 +6,13 @@
 #include "aws/errors.h"
 #include "base/array.h"
 
-#define PAGE 250 /* interfaces in an answer */
+constexpr int PAGE = 250; /* interfaces in an answer */
 
 void
 ec2_hosts_done(struct ec2_hosts *hosts)
 {
     free(hosts->items);
-    *hosts = (struct ec2_hosts){0};
+    *hosts = (struct ec2_hosts){};
 }
 
 static bool
@@ -38,12 +38,12 @@ read_page(const struct aws_call *c, struct ec2_hosts *all, struct err *e)
     const struct xml_node *set =
         xml_find(xml_root(c->answer, "DescribeNetworkInterfacesResponse"), "networkInterfaceSet");
 
-    if (set == NULL) {
+    if (set == nullptr) {
         return aws_invalid_reply(e, ERR_MALFORMED, "%s: answer has no networkInterfaceSet",
                                  c->action);
     }
-    for (const struct xml_node *n = xml_first(set); n != NULL; n = xml_next(n)) {
-        struct ec2_host host = {0};
+    for (const struct xml_node *n = xml_first(set); n != nullptr; n = xml_next(n)) {
+        struct ec2_host host = {};
 
         if (!ec2_copy_id(n, "subnetId", "subnet", host.subnet_id)) {
             return aws_invalid_reply(e, ERR_MALFORMED, "%s: interface has no subnet", c->action);
@@ -51,7 +51,7 @@ read_page(const struct aws_call *c, struct ec2_hosts *all, struct err *e)
         for (size_t i = 0; i < ARRAY_LEN(paths) && is_host(n); i++) {
             const char *text = xml_text(n, paths[i]);
 
-            if (text != NULL && addr_parse(text, &host.address)) {
+            if (text != nullptr && addr_parse(text, &host.address)) {
                 ARRAY_PUSH(&all->items, &all->n, &host);
             }
         }
@@ -64,7 +64,7 @@ ec2_describe_hosts(struct aws_session *s, const char *vpc_id, struct ec2_hosts *
                    struct deadline d, struct err *e)
 {
     struct ec2_pages pages = EC2_PAGES(PAGE);
-    OCF_CLEANUP(ec2_hosts_done) struct ec2_hosts all = {0};
+    OCF_CLEANUP(ec2_hosts_done) struct ec2_hosts all = {};
 
     while (!pages.ended) {
         OCF_AWS_CALL struct aws_call c;
@@ -83,6 +83,6 @@ ec2_describe_hosts(struct aws_session *s, const char *vpc_id, struct ec2_hosts *
         }
     }
     *ret = all;
-    all = (struct ec2_hosts){0};
+    all = (struct ec2_hosts){};
     return 0;
 }

@@ -11,8 +11,8 @@
  * EC2 may cut the account's instances into pages before it applies a filter. A search by address or
  * tag matches few instances, so it asks for the largest page. Other pages must fit AWS_ANSWER_MAX.
  */
-#define SEARCH_PAGE 1000
-#define LIST_PAGE   100
+constexpr int SEARCH_PAGE = 1000;
+constexpr int LIST_PAGE = 100;
 
 /* The names that EC2 uses for the states, in the order of enum ec2_instance_state. */
 static const char *const state_names[] = {"pending", "running",       "stopping",
@@ -31,7 +31,7 @@ ec2_instance_list_done(struct ec2_instance_list *list)
         free(list->items[i].addresses);
     }
     free(list->items);
-    *list = (struct ec2_instance_list){0};
+    *list = (struct ec2_instance_list){};
 }
 
 void
@@ -40,7 +40,7 @@ ec2_instance_list_merge(struct ec2_instance_list *list, struct ec2_instance_list
     for (size_t i = 0; i < newer->n; i++) {
         const struct ec2_listed_instance *older = ec2_find_instance(list, newer->items[i].id);
 
-        if (older == NULL) {
+        if (older == nullptr) {
             ARRAY_PUSH(&list->items, &list->n, &newer->items[i]);
         } else {
             free(older->addresses);
@@ -59,7 +59,7 @@ ec2_find_instance(const struct ec2_instance_list *list, const char *id)
             return &list->items[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* --- DescribeInstances ----------------------------------------------------------------------- */
@@ -81,7 +81,7 @@ find_tag(const struct xml_node *item, const char *key)
 {
     const struct xml_node *tag = xml_first(xml_find(item, "tagSet"));
 
-    while (tag != NULL && !xml_is(tag, "key", key)) {
+    while (tag != nullptr && !xml_is(tag, "key", key)) {
         tag = xml_next(tag);
     }
     return tag;
@@ -95,13 +95,13 @@ add_addresses(const struct xml_node *n, struct ec2_listed_instance *to)
 
     for (size_t i = 0; i < ARRAY_LEN(names); i++) {
         const char *text = xml_text(n, names[i]);
-        struct addr address = {0};
+        struct addr address = {};
 
-        if (text != NULL && addr_parse(text, &address)) {
+        if (text != nullptr && addr_parse(text, &address)) {
             ARRAY_PUSH(&to->addresses, &to->n_addresses, &address);
         }
     }
-    for (n = xml_first(n); n != NULL; n = xml_next(n)) {
+    for (n = xml_first(n); n != nullptr; n = xml_next(n)) {
         add_addresses(n, to);
     }
 }
@@ -130,7 +130,7 @@ static int
 add_instance(const struct xml_node *item, const struct ec2_instance_query *query,
              struct ec2_instance_list *all)
 {
-    struct ec2_listed_instance new = {0};
+    struct ec2_listed_instance new = {};
 
     if (!ec2_copy_id(item, "instanceId", "i", new.id) ||
         !read_state(item, "instanceState/name", &new.state)) {
@@ -138,7 +138,7 @@ add_instance(const struct xml_node *item, const struct ec2_instance_query *query
     }
     (void)!ec2_copy_id(item, "vpcId", "vpc", new.vpc_id);
     xml_copy(find_tag(item, "Name"), "value", new.name, sizeof(new.name));
-    if (query->tag != NULL) {
+    if (query->tag != nullptr) {
         xml_copy(find_tag(item, query->tag), "value", new.tag, sizeof(new.tag));
     }
     xml_copy(find_tag(item, "aws:autoscaling:groupName"), "value", new.scaling_group,
@@ -173,14 +173,14 @@ read_page(const struct aws_call *c, const struct ec2_instance_query *query,
     const struct xml_node *set =
         xml_find(xml_root(c->answer, "DescribeInstancesResponse"), "reservationSet");
 
-    for (const struct xml_node *r = xml_first(set); r != NULL; r = xml_next(r)) {
+    for (const struct xml_node *r = xml_first(set); r != nullptr; r = xml_next(r)) {
         const struct xml_node *instances = xml_find(r, "instancesSet");
 
-        for (const struct xml_node *n = xml_first(instances); n != NULL; n = xml_next(n)) {
+        for (const struct xml_node *n = xml_first(instances); n != nullptr; n = xml_next(n)) {
             TRY(add_instance(n, query, all));
         }
     }
-    return set == NULL ? -ERR_MALFORMED : 0;
+    return set == nullptr ? -ERR_MALFORMED : 0;
 }
 
 /* The state of one struct ec2_instance_read. */
@@ -224,7 +224,7 @@ ask_page(struct progress *p, struct aws_call *ret)
 {
     make_request(p, ret);
     ret->session = p->read->session;
-    ret->rephrase = is_by_id(&p->read->query) ? change_form : NULL;
+    ret->rephrase = is_by_id(&p->read->query) ? change_form : nullptr;
     ret->arg = p;
 }
 
@@ -305,7 +305,7 @@ read_each_id(struct ec2_instance_read *r, uint64_t page_ms, struct deadline d)
         each[i].query.n_values = 1;
     }
     read_all_pages(each, n, page_ms, d);
-    r->error = (struct err){0};
+    r->error = (struct err){};
     for (size_t i = 0; i < n; i++) {
         if (each[i].error.code == 0) {
             ec2_instance_list_merge(&r->found, &each[i].found);
@@ -357,7 +357,7 @@ change_state(struct aws_session *s, struct aws_call *c, enum ec2_instance_state 
              struct deadline d, struct err *e)
 {
     TRY(aws_call_one(s, c, d, e));
-    if (!read_state(xml_root(c->answer, NULL), "instancesSet/item/previousState/name",
+    if (!read_state(xml_root(c->answer, nullptr), "instancesSet/item/previousState/name",
                     ret_before)) {
         return aws_invalid_reply(e, ERR_MALFORMED, "%s: the answer has no state", c->action);
     }
@@ -395,7 +395,7 @@ bool
 ec2_is_start_denied(struct aws_session *s, const char *id, struct deadline d)
 {
     OCF_AWS_CALL struct aws_call c;
-    struct err e = {0};
+    struct err e = {};
 
     aws_call_init(&c, &ec2_service, "StartInstances");
     aws_call_param(&c, id, "InstanceId.1");
@@ -407,8 +407,8 @@ ec2_is_start_denied(struct aws_session *s, const char *id, struct deadline d)
 static bool
 cannot_be_stopped(const struct xml_node *item)
 {
-    bool is_of_fleet = find_tag(item, "aws:ec2:fleet-id") != NULL ||
-                       find_tag(item, "aws:ec2spot:fleet-request-id") != NULL;
+    bool is_of_fleet = find_tag(item, "aws:ec2:fleet-id") != nullptr ||
+                       find_tag(item, "aws:ec2spot:fleet-request-id") != nullptr;
 
     return xml_is(item, "rootDeviceType", "instance-store") ||
            (is_of_fleet && xml_is(item, "instanceLifecycle", "spot"));
@@ -439,12 +439,12 @@ ec2_try_stop(struct aws_session *s, const char *id, struct deadline d, struct er
     if (err_class(c[STOP].error.code) == ERR_CLASS_DENIED) {
         ret = EC2_STOP_DENIED;
     } else if (strcmp(c[STOP].error.aws_code, "OperationNotPermitted") == 0 ||
-               xml_is(xml_root(c[PROTECTION].answer, NULL), "disableApiStop/value", "true")) {
+               xml_is(xml_root(c[PROTECTION].answer, nullptr), "disableApiStop/value", "true")) {
         ret = EC2_STOP_PROTECTED;
     } else if (strcmp(c[STOP].error.aws_code, "UnsupportedOperation") == 0 ||
-               xml_is(xml_root(c[SPOT].answer, NULL), "spotInstanceRequestSet/item/type",
+               xml_is(xml_root(c[SPOT].answer, nullptr), "spotInstanceRequestSet/item/type",
                       "one-time") ||
-               cannot_be_stopped(xml_find(xml_root(c[INSTANCE].answer, NULL),
+               cannot_be_stopped(xml_find(xml_root(c[INSTANCE].answer, nullptr),
                                           "reservationSet/item/instancesSet/item"))) {
         ret = EC2_STOP_UNSUPPORTED;
     } else if (c[STOP].error.code < 0) {

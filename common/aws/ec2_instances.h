@@ -23,8 +23,8 @@ enum ec2_instance_state {
 /*! \brief The name that EC2 uses for a state, such as "shutting-down"; static storage. */
 const char *ec2_instance_state_name(enum ec2_instance_state state);
 
-#define EC2_INSTANCES_MAX     10000
-#define EC2_INSTANCE_NAME_MAX 257 /* maximum size of a tag value, including the NUL */
+constexpr int EC2_INSTANCES_MAX = 10000;
+constexpr int EC2_INSTANCE_NAME_MAX = 257; /* maximum size of a tag value, including the NUL */
 
 /*
  * Filters of DescribeInstances. The IPv4 and IPv6 filters match an address on any network interface

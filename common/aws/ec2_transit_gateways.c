@@ -11,12 +11,13 @@
 #include <stdio.h>
 
 /* These limits bound the memory used for one region's answers. */
-#define TABLES_MAX      200  /* tables per region, twice AWS's default quota */
-#define ATTACHMENTS_MAX 5000 /* attachments per region, AWS's quota for one TGW */
-#define PEERINGS_MAX    500  /* peerings per region, ten times AWS's quota for one TGW */
-#define ROUTES_MAX      64   /* routes to the queried destinations in one table */
-#define INVENTORY_PAGE  500  /* page size (MaxResults) for all lists; AWS accepts 5 to 1,000 */
-#define IDS_PAGE        200  /* ids in one call */
+constexpr int TABLES_MAX = 200;       /* tables per region, twice AWS's default quota */
+constexpr int ATTACHMENTS_MAX = 5000; /* attachments per region, AWS's quota for one TGW */
+constexpr int PEERINGS_MAX = 500;     /* peerings per region, ten times AWS's quota for one TGW */
+constexpr int ROUTES_MAX = 64;        /* routes to the queried destinations in one table */
+/* Page size (MaxResults) for all lists; AWS accepts 5 to 1,000. */
+constexpr int INVENTORY_PAGE = 500;
+constexpr int IDS_PAGE = 200; /* ids in one call */
 
 enum list_kind { LIST_VPC_TABLES, LIST_TGW_TABLES, LIST_ATTACHMENTS, LIST_PEERINGS, LIST_ROUTES };
 
@@ -64,7 +65,7 @@ tgw_find_table(const struct tgw_region *r, const char *id)
             return &all->tables[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* --- items of an answer ---------------------------------------------------------------------- */
@@ -73,7 +74,7 @@ static int
 read_table(const struct xml_node *n, const struct list *l)
 {
     struct ec2_route_tables *all = &l->region->tgw_tables;
-    struct ec2_route_table t = {0};
+    struct ec2_route_table t = {};
 
     if (!xml_is(n, "state", "available")) {
         return 0;
@@ -91,7 +92,7 @@ read_attachment(const struct xml_node *n, const struct list *l)
     struct tgw_region *r = l->region;
     const char *owner = xml_text(n, "transitGatewayOwnerId");
     struct tgw_attachment a = {.crosses_accounts =
-                                   owner != NULL && !xml_is(n, "resourceOwnerId", owner)};
+                                   owner != nullptr && !xml_is(n, "resourceOwnerId", owner)};
 
     if (!xml_is(n, "state", "available") && !xml_is(n, "state", "modifying")) {
         return 0;
@@ -119,7 +120,7 @@ read_peering(const struct xml_node *n, const struct list *l)
 {
     struct tgw_region *r = l->region;
     static const char *const sides[] = {"requesterTgwInfo", "accepterTgwInfo"};
-    struct tgw_peering p = {0};
+    struct tgw_peering p = {};
 
     if (!xml_is(n, "state", "available")) {
         return 0;
@@ -128,10 +129,10 @@ read_peering(const struct xml_node *n, const struct list *l)
         const struct xml_node *side = xml_find(n, sides[i]);
         const char *region = xml_text(side, "region");
 
-        if (xml_text(side, "coreNetworkId") != NULL) {
+        if (xml_text(side, "coreNetworkId") != nullptr) {
             return 0; /* a peering with Cloud WAN, not with another TGW */
         }
-        if (!ec2_copy_id(side, "transitGatewayId", "tgw", p.tgw_id[i]) || region == NULL ||
+        if (!ec2_copy_id(side, "transitGatewayId", "tgw", p.tgw_id[i]) || region == nullptr ||
             !region_name_is_valid(region)) {
             return -ERR_MALFORMED;
         }
@@ -148,7 +149,7 @@ read_peering(const struct xml_node *n, const struct list *l)
 static int
 read_route(const struct xml_node *n, const struct list *l)
 {
-    bool of_prefix_list = xml_text(n, "prefixListId") != NULL;
+    bool of_prefix_list = xml_text(n, "prefixListId") != nullptr;
     struct ec2_route route = {.propagated = of_prefix_list || !xml_is(n, "type", "static"),
                               .blackhole = xml_is(n, "state", "blackhole")};
     const char *destination = xml_text(n, "destinationCidrBlock");
@@ -157,16 +158,17 @@ read_route(const struct xml_node *n, const struct list *l)
     if (xml_is(n, "state", "deleting") || xml_is(n, "state", "deleted")) {
         return 0;
     }
-    if (destination == NULL && of_prefix_list) {
+    if (destination == nullptr && of_prefix_list) {
         return 0; /* a reference to a prefix list has no destination */
     }
-    if (destination == NULL || !addr_parse_cidr(destination, &route.destination)) {
+    if (destination == nullptr || !addr_parse_cidr(destination, &route.destination)) {
         return -ERR_MALFORMED;
     }
-    if (l->wanted != NULL && !addr_list_has(l->wanted, &route.destination)) {
+    if (l->wanted != nullptr && !addr_list_has(l->wanted, &route.destination)) {
         return 0;
     }
-    if (to != NULL && !ec2_copy_id(to, "transitGatewayAttachmentId", "tgw-attach", route.target)) {
+    if (to != nullptr &&
+        !ec2_copy_id(to, "transitGatewayAttachmentId", "tgw-attach", route.target)) {
         return -ERR_MALFORMED;
     }
     return ARRAY_ADD(&l->table->routes, &l->table->n_routes, ROUTES_MAX, &route);
@@ -191,16 +193,16 @@ static const struct {
     [LIST_PEERINGS] = {"DescribeTransitGatewayPeeringAttachments",
                        "transitGatewayPeeringAttachments", read_peering,
                        "TransitGatewayAttachmentIds"},
-    [LIST_ROUTES] = {"SearchTransitGatewayRoutes", "routeSet", read_route, NULL},
+    [LIST_ROUTES] = {"SearchTransitGatewayRoutes", "routeSet", read_route, nullptr},
 };
 
 static int
 read_items(const struct aws_call *c, const struct list *l, struct err *e)
 {
-    const struct xml_node *list = xml_find(xml_root(c->answer, NULL), kinds[l->kind].element);
-    int rc = list == NULL ? -ERR_MALFORMED : 0;
+    const struct xml_node *list = xml_find(xml_root(c->answer, nullptr), kinds[l->kind].element);
+    int rc = list == nullptr ? -ERR_MALFORMED : 0;
 
-    for (const struct xml_node *n = xml_first(list); rc == 0 && n != NULL; n = xml_next(n)) {
+    for (const struct xml_node *n = xml_first(list); rc == 0 && n != nullptr; n = xml_next(n)) {
         rc = kinds[l->kind].read_item(n, l);
     }
     if (rc < 0) {
@@ -220,7 +222,7 @@ read_page(const struct aws_call *c, void *arg)
         (void)!ec2_read_route_tables(c, &l->query, &l->region->vpc_tables, &l->pages, &l->error);
     } else if (read_items(c, l, &l->error) == 0 &&
                ec2_pages_next_ids(&l->pages, c, l->ids.n, &l->error) == 0 && l->pages.ended &&
-               xml_is(xml_root(c->answer, NULL), "additionalRoutesAvailable", "true")) {
+               xml_is(xml_root(c->answer, nullptr), "additionalRoutesAvailable", "true")) {
         (void)err_set(&l->error, ERR_TOO_BIG, "%s: more routes than one answer can have",
                       c->action);
     }
@@ -254,7 +256,7 @@ discard_items(const struct list *l)
 static bool
 can_switch_to_ids(const struct list *l)
 {
-    return l->region->known != NULL && l->kind != LIST_ROUTES && l->ids.n == 0;
+    return l->region->known != nullptr && l->kind != LIST_ROUTES && l->ids.n == 0;
 }
 
 /* Replace a list by a read of the known ids. The list ends at once if it has always been empty. */
@@ -380,7 +382,7 @@ begin_region(struct reading *r, struct tgw_region *region)
 {
     struct list l = {.region = region, .pages = EC2_PAGES(INVENTORY_PAGE)};
 
-    region->error = (struct err){0};
+    region->error = (struct err){};
     ec2_route_tables_done(&region->vpc_tables);
     open_for_families(r, (struct list){.kind = LIST_VPC_TABLES,
                                        .region = region,

@@ -8,7 +8,7 @@
 #include "base/array.h"
 #include "base/parse.h"
 
-#define HEALTH_CHECK_MAX 3600 /* sanity limit for health check settings; AWS allows 300 */
+constexpr int HEALTH_CHECK_MAX = 3600; /* sanity limit for health check settings; AWS allows 300 */
 
 static const struct aws_service service = {.prefix = "elasticloadbalancing",
                                            .env_name = "ELASTIC_LOAD_BALANCING_V2",
@@ -18,13 +18,13 @@ void
 elbv2_targets_done(struct elbv2_targets *t)
 {
     free(t->items);
-    *t = (struct elbv2_targets){0};
+    *t = (struct elbv2_targets){};
 }
 
 static int
 add_target(const struct xml_node *n, struct elbv2_targets *all)
 {
-    struct elbv2_target t = {0};
+    struct elbv2_target t = {};
 
     xml_copy(n, "Target/Id", t.id, sizeof(t.id));
     xml_copy(n, "Target/Port", t.port, sizeof(t.port));
@@ -44,7 +44,7 @@ read_number(const struct xml_node *n, const char *path, unsigned *ret)
     const char *text = xml_text(n, path);
     uint64_t value = 0;
 
-    if (text == NULL || !parse_number(text, &value) || value == 0 || value > HEALTH_CHECK_MAX) {
+    if (text == nullptr || !parse_number(text, &value) || value == 0 || value > HEALTH_CHECK_MAX) {
         return false;
     }
     *ret = (unsigned)value;
@@ -56,15 +56,15 @@ elbv2_describe_health_check(struct aws_session *s, const char *target_group_arn,
                             struct elbv2_health_check *ret, struct deadline d, struct err *e)
 {
     OCF_AWS_CALL struct aws_call c;
-    const struct xml_node *group = NULL;
-    struct elbv2_health_check check = {0};
+    const struct xml_node *group = nullptr;
+    struct elbv2_health_check check = {};
 
     aws_call_init(&c, &service, "DescribeTargetGroups");
     aws_call_param(&c, target_group_arn, "TargetGroupArns.member.1");
     TRY(aws_call_one(s, &c, d, e));
     group = xml_find(xml_root(c.answer, "DescribeTargetGroupsResponse"),
                      "DescribeTargetGroupsResult/TargetGroups/member");
-    if (group == NULL || !read_number(group, "HealthCheckIntervalSeconds", &check.interval_s) ||
+    if (group == nullptr || !read_number(group, "HealthCheckIntervalSeconds", &check.interval_s) ||
         !read_number(group, "UnhealthyThresholdCount", &check.unhealthy_threshold)) {
         return aws_invalid_reply(e, ERR_MALFORMED,
                                  "DescribeTargetGroups: answer has no health check");
@@ -78,18 +78,18 @@ elbv2_describe_target_health(struct aws_session *s, const char *target_group_arn
                              struct elbv2_targets *ret, struct deadline d, struct err *e)
 {
     OCF_AWS_CALL struct aws_call c;
-    struct elbv2_targets all = {0};
-    const struct xml_node *set = NULL;
+    struct elbv2_targets all = {};
+    const struct xml_node *set = nullptr;
 
     aws_call_init(&c, &service, "DescribeTargetHealth");
     aws_call_param(&c, target_group_arn, "TargetGroupArn");
     TRY(aws_call_one(s, &c, d, e));
     set = xml_find(xml_root(c.answer, "DescribeTargetHealthResponse"),
                    "DescribeTargetHealthResult/TargetHealthDescriptions");
-    if (set == NULL) {
+    if (set == nullptr) {
         return aws_invalid_reply(e, ERR_MALFORMED, "DescribeTargetHealth: answer has no targets");
     }
-    for (const struct xml_node *n = xml_first(set); n != NULL; n = xml_next(n)) {
+    for (const struct xml_node *n = xml_first(set); n != nullptr; n = xml_next(n)) {
         int rc = add_target(n, &all);
 
         if (rc < 0) {
@@ -107,22 +107,22 @@ elbv2_keeps_connections(struct aws_session *s, const char *target_group_arn, str
                         struct err *e)
 {
     OCF_AWS_CALL struct aws_call c;
-    const struct xml_node *set = NULL;
+    const struct xml_node *set = nullptr;
 
     aws_call_init(&c, &service, "DescribeTargetGroupAttributes");
     aws_call_param(&c, target_group_arn, "TargetGroupArn");
     TRY(aws_call_one(s, &c, d, e));
     set = xml_find(xml_root(c.answer, "DescribeTargetGroupAttributesResponse"),
                    "DescribeTargetGroupAttributesResult/Attributes");
-    if (set == NULL) {
+    if (set == nullptr) {
         return aws_invalid_reply(e, ERR_MALFORMED,
                                  "DescribeTargetGroupAttributes: answer has no attributes");
     }
-    for (const struct xml_node *n = xml_first(set); n != NULL; n = xml_next(n)) {
+    for (const struct xml_node *n = xml_first(set); n != nullptr; n = xml_next(n)) {
         const char *key = xml_text(n, "Key");
         const char *value = xml_text(n, "Value");
 
-        if (key != NULL && value != NULL && strcmp(key, ELBV2_TERMINATION_KEY) == 0) {
+        if (key != nullptr && value != nullptr && strcmp(key, ELBV2_TERMINATION_KEY) == 0) {
             return strcmp(value, "false") == 0;
         }
     }

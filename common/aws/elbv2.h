@@ -6,7 +6,8 @@
 
 /* The API of Elastic Load Balancing, version 2015-12-01. */
 
-#define ELBV2_TARGETS_MAX 1000 /* maximum number of targets in a group; default quota: 500 */
+/* Maximum number of targets in a group; default quota: 500. */
+constexpr int ELBV2_TARGETS_MAX = 1000;
 
 struct elbv2_target {
     char id[64];    /* instance id or IP address */

@@ -140,7 +140,7 @@ int
 endpoint_expand(const char *template, const char *service, const char *region, struct buf *ret)
 {
     OCF_BUF struct buf url = BUF_INIT(ret->max);
-    const char *host = NULL;
+    const char *host = nullptr;
     char global[ENDPOINT_HOST_MAX];
 
     while (*template != '\0') {
@@ -151,11 +151,11 @@ endpoint_expand(const char *template, const char *service, const char *region, s
             TRY(buf_adds(&url, region));
             template += 8;
         } else {
-            TRY(buf_add(&url, template ++, 1));
+            TRY(buf_add(&url, template++, 1));
         }
     }
     host = strstr(buf_str(&url), "://");
-    host = host == NULL ? buf_str(&url) : host + 3;
+    host = host == nullptr ? buf_str(&url) : host + 3;
     if (!find_global_host(service, region, host, strcspn(host, ":/"), global)) {
         return buf_adds(ret, buf_str(&url));
     }
@@ -181,13 +181,13 @@ endpoint_mismatch(const char *url, const char *service, const char *region,
                   char ret_other[ENDPOINT_REGION_MAX])
 {
     const struct partition *p = partition_of(region);
-    const char *host = strstr(url, "://") == NULL ? url : strstr(url, "://") + strlen("://");
+    const char *host = strstr(url, "://") == nullptr ? url : strstr(url, "://") + strlen("://");
     OCF_FREE char *labels = must_have(strndup(host, strcspn(host, ":/")));
 
-    if (strstr(labels, p->suffix) == NULL && strstr(labels, p->dualstack_suffix) == NULL) {
-        return NULL;
+    if (strstr(labels, p->suffix) == nullptr && strstr(labels, p->dualstack_suffix) == nullptr) {
+        return nullptr;
     }
-    for (char *rest = labels; rest != NULL;) {
+    for (char *rest = labels; rest != nullptr;) {
         const char *label = strsep(&rest, ".");
 
         (void)snprintf(ret_other, ENDPOINT_REGION_MAX, "%s", label);
@@ -199,5 +199,5 @@ endpoint_mismatch(const char *url, const char *service, const char *region,
             return region;
         }
     }
-    return NULL;
+    return nullptr;
 }

@@ -6,11 +6,11 @@
 #include "base/error.h"
 
 /* An endpoint variant is 0 or a combination of these flags. */
-#define ENDPOINT_DUALSTACK 1U /* AWS_USE_DUALSTACK_ENDPOINT */
-#define ENDPOINT_FIPS      2U /* AWS_USE_FIPS_ENDPOINT */
+constexpr unsigned ENDPOINT_DUALSTACK = 1U; /* AWS_USE_DUALSTACK_ENDPOINT */
+constexpr unsigned ENDPOINT_FIPS = 2U;      /* AWS_USE_FIPS_ENDPOINT */
 
-#define ENDPOINT_HOST_MAX   160
-#define ENDPOINT_REGION_MAX 40
+constexpr int ENDPOINT_HOST_MAX = 160;
+constexpr int ENDPOINT_REGION_MAX = 40;
 
 /* The endpoint of a service for a region. */
 struct endpoint {

@@ -12,7 +12,7 @@
 #include <ctype.h>
 #include <stdio.h>
 
-#define GROUP_MAX 16
+constexpr int GROUP_MAX = 16;
 
 /*
  * The AWS error codes that map to each enum err_code. For any other AWS error code, code_of()
@@ -53,17 +53,17 @@ code_of(long status, const char *aws_code, const char *message)
      * account, such as an Elastic IP address. Only the message tells the two cases apart.
      */
     if (strcmp(aws_code, "AuthFailure") == 0 && message[0] != '\0' &&
-        strstr(message, "validate the provided access credentials") == NULL) {
+        strstr(message, "validate the provided access credentials") == nullptr) {
         return ERR_REJECTED;
     }
     for (size_t i = 0; i < ARRAY_LEN(groups); i++) {
-        for (size_t k = 0; k < GROUP_MAX && groups[i].aws_codes[k] != NULL; k++) {
+        for (size_t k = 0; k < GROUP_MAX && groups[i].aws_codes[k] != nullptr; k++) {
             if (strcmp(aws_code, groups[i].aws_codes[k]) == 0) {
                 return groups[i].code;
             }
         }
     }
-    if (ending != NULL && ending > aws_code && strcmp(ending, ".NotFound") == 0) {
+    if (ending != nullptr && ending > aws_code && strcmp(ending, ".NotFound") == 0) {
         return ERR_NOT_FOUND;
     }
     if (status == 429) {
@@ -85,10 +85,10 @@ advise_on_denial(const char *message, struct err *e)
     static const char *const policies[] = {"endpoint policy", "service control policy",
                                            "resource control policy", "permissions boundary",
                                            "session policy"};
-    bool is_explicit = strstr(message, "explicit deny") != NULL; /* no Allow overrides that */
+    bool is_explicit = strstr(message, "explicit deny") != nullptr; /* no Allow overrides that */
 
     for (size_t i = 0; i < ARRAY_LEN(policies); i++) {
-        if (strstr(message, policies[i]) == NULL) {
+        if (strstr(message, policies[i]) == nullptr) {
             continue;
         }
         if (is_explicit) {
@@ -109,15 +109,15 @@ find_error(const struct xml_node *root, const char **ret_message)
 {
     const struct xml_node *error = xml_find(root, "Errors/Error"); /* EC2 */
 
-    if (error == NULL) {
+    if (error == nullptr) {
         error = xml_find(root, "Error"); /* all other services */
     }
     /* For InvalidChangeBatch, Route 53 sends the error code as the name of the root element. */
-    if (error == NULL && strcmp(xml_name(root), "InvalidChangeBatch") == 0) {
+    if (error == nullptr && strcmp(xml_name(root), "InvalidChangeBatch") == 0) {
         error = root;
     }
     *ret_message = xml_text(error, "Message");
-    if (*ret_message == NULL) {
+    if (*ret_message == nullptr) {
         *ret_message = xml_text(error, "Messages/Message");
     }
     return error == root ? xml_name(root) : xml_text(error, "Code");
@@ -139,7 +139,7 @@ describe(const char *action, enum err_code code, const char *aws_code, const cha
     } else if (code == ERR_SERVICE) {
         (void)err_set(e, code, "internal fault of AWS");
         (void)err_advise(e, "check AWS Health Dashboard");
-    } else if (code == ERR_CREDENTIALS && strstr(aws_code, "Signature") != NULL) {
+    } else if (code == ERR_CREDENTIALS && strstr(aws_code, "Signature") != nullptr) {
         (void)err_set(e, code, "AWS rejects the request signature");
         (void)err_advise(e, "look for a proxy that edits requests");
     } else if (code == ERR_CREDENTIALS) {
@@ -185,7 +185,7 @@ use_double_quotes(char *text)
 {
     bool is_open = false;
 
-    for (char *p = strchr(text, '\''); p != NULL; p = strchr(p + 1, '\'')) {
+    for (char *p = strchr(text, '\''); p != nullptr; p = strchr(p + 1, '\'')) {
         bool follows_word = p > text && isalnum((unsigned char)p[-1]) != 0;
 
         if (!follows_word || (is_open && isalpha((unsigned char)p[1]) == 0)) {
@@ -198,17 +198,17 @@ use_double_quotes(char *text)
 int
 aws_classify(const char *action, long status, const struct buf *body, struct err *e)
 {
-    OCF_XML struct xml_document *doc = NULL;
-    const char *found_code = NULL;
-    const char *found_message = NULL;
+    OCF_XML struct xml_document *doc = nullptr;
+    const char *found_code = nullptr;
+    const char *found_message = nullptr;
     char aws_code[sizeof(e->aws_code)];
     char message[ERR_TEXT_MAX];
-    char *empty_line = NULL;
+    char *empty_line = nullptr;
 
-    if (xml_parse(buf_str(body), body->len, &doc, NULL) == 0) {
-        found_code = find_error(xml_root(doc, NULL), &found_message);
+    if (xml_parse(buf_str(body), body->len, &doc, nullptr) == 0) {
+        found_code = find_error(xml_root(doc, nullptr), &found_message);
     }
-    if (found_code == NULL || found_code[0] == '\0') {
+    if (found_code == nullptr || found_code[0] == '\0') {
         return describe_foreign(action, status, e);
     }
     text_one_line(found_code, aws_code, sizeof(aws_code));
@@ -218,9 +218,9 @@ aws_classify(const char *action, long status, const struct buf *body, struct err
      * token.
      */
     (void)snprintf(message, sizeof(message), "%s",
-                   found_message == NULL ? "" : found_message + strspn(found_message, "\n"));
+                   found_message == nullptr ? "" : found_message + strspn(found_message, "\n"));
     empty_line = strstr(message, "\n\n");
-    if (empty_line != NULL) {
+    if (empty_line != nullptr) {
         *empty_line = '\0';
     }
     use_double_quotes(message);

@@ -17,18 +17,19 @@
 #include <sys/resource.h>
 #include <sys/stat.h>
 
-#define STATUS_MIN         100 /* an HTTP status has three digits: RFC 9110, section 15 */
-#define STATUS_MAX         999
-#define STATUS_PROXY_LOGIN 407
-#define POLL_MAX_MS        1000
-#define IDLE_MAX           64L  /* connections that stay open between requests */
-#define FDS_OWN            12   /* file descriptors that the process needs besides connections */
-#define FDS_PER_CONNECTION 4    /* maximum number of file descriptors that a connection needs */
-#define FDS_PLENTY         1000 /* do not limit connections if RLIMIT_NOFILE is above this */
-#define RESOLVER_STACK     (512 * 1024) /* stack size of a resolver thread, in bytes */
-#define HEAD_MAX           65536        /* maximum number of bytes in all headers and trailers */
-#define CA_FILE_USUAL_MAX  4194304      /* the CA bundle of a system has about 200 KiB */
-#define REQUEST_ID_CHARS   "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ-_.=+/"
+constexpr int STATUS_MIN = 100; /* an HTTP status has three digits: RFC 9110, section 15 */
+constexpr int STATUS_MAX = 999;
+constexpr int STATUS_PROXY_LOGIN = 407;
+constexpr int POLL_MAX_MS = 1000;
+constexpr long IDLE_MAX = 64L; /* connections that stay open between requests */
+constexpr int FDS_OWN = 12;    /* file descriptors that the process needs besides connections */
+/* Maximum number of file descriptors that a connection needs. */
+constexpr int FDS_PER_CONNECTION = 4;
+constexpr int FDS_PLENTY = 1000; /* do not limit connections if RLIMIT_NOFILE is above this */
+constexpr int RESOLVER_STACK = 512 * 1024; /* stack size of a resolver thread, in bytes */
+constexpr int HEAD_MAX = 65536;            /* maximum number of bytes in all headers and trailers */
+constexpr int CA_FILE_USUAL_MAX = 4194304; /* the CA bundle of a system has about 200 KiB */
+#define REQUEST_ID_CHARS "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ-_.=+/"
 
 struct http {
     struct http_options options;
@@ -79,14 +80,14 @@ header_value(const char *line, const char *name)
 {
     size_t len = strlen(name);
 
-    return strncasecmp(line, name, len) == 0 ? line + len + strspn(line + len, " \t") : NULL;
+    return strncasecmp(line, name, len) == 0 ? line + len + strspn(line + len, " \t") : nullptr;
 }
 
 /* Store AWS's request id. It appears in messages, so ignore an id with unexpected characters. */
 static void
 keep_request_id(const char *value, struct http_answer *answer)
 {
-    size_t len = value == NULL ? 0 : strspn(value, REQUEST_ID_CHARS);
+    size_t len = value == nullptr ? 0 : strspn(value, REQUEST_ID_CHARS);
 
     if (len > 0 && len < HTTP_REQUEST_ID_MAX && value[len + strspn(value + len, " \r\n")] == '\0') {
         (void)snprintf(answer->request_id, HTTP_REQUEST_ID_MAX, "%.*s", (int)len, value);
@@ -98,9 +99,9 @@ on_header(char *data, size_t size, size_t n, void *arg)
 {
     struct transfer *t = arg;
     char line[2 * HTTP_REQUEST_ID_MAX] = ""; /* long enough for status, date and request id */
-    const char *date = NULL;
-    const char *type = NULL;
-    const char *encoding = NULL;
+    const char *date = nullptr;
+    const char *type = nullptr;
+    const char *encoding = nullptr;
 
     t->head_len += size * n;
     if (t->head_len > HEAD_MAX) {
@@ -114,18 +115,18 @@ on_header(char *data, size_t size, size_t n, void *arg)
         t->no_status = blank > strlen("HTTP/1.1") || strspn(line + blank + 1, "0123456789") < 3;
     }
     date = header_value(line, "date:");
-    if (date != NULL) {
-        time_t time_s = curl_getdate(date, NULL);
+    if (date != nullptr) {
+        time_t time_s = curl_getdate(date, nullptr);
 
         t->x->answer.date_s = time_s > 0 ? time_s : 0;
     }
     type = header_value(line, "content-type:");
-    if (type != NULL) {
+    if (type != nullptr) {
         (void)snprintf(t->x->answer.content_type, sizeof(t->x->answer.content_type), "%.*s",
                        (int)strcspn(type, "\r\n"), type);
     }
     encoding = header_value(line, "transfer-encoding:");
-    t->x->answer.chunked |= encoding != NULL && strcasestr(encoding, "chunked") != NULL;
+    t->x->answer.chunked |= encoding != nullptr && strcasestr(encoding, "chunked") != nullptr;
     keep_request_id(header_value(line, "x-amzn-requestid:"), &t->x->answer);
     keep_request_id(header_value(line, "x-amz-request-id:"), &t->x->answer);
     return size * n;
@@ -151,10 +152,8 @@ set_reset_on_close(curl_socket_t fd, bool reset)
  * broken network recovers, and by then another node may have taken over.
  */
 static int
-on_write_socket(void *arg, curl_socket_t fd, curlsocktype purpose)
+on_write_socket(void *, curl_socket_t fd, curlsocktype)
 {
-    (void)arg;
-    (void)purpose;
     return set_reset_on_close(fd, true) == 0 ? CURL_SOCKOPT_OK : CURL_SOCKOPT_ERROR;
 }
 
@@ -183,13 +182,13 @@ configured_proxy(const struct http *h, const struct http_request *q)
     const char *const variables[] = {tls ? "https_proxy" : "http_proxy",
                                      tls ? "HTTPS_PROXY" : "http_proxy", "all_proxy", "ALL_PROXY"};
 
-    if (q->direct || h->options.proxy != NULL) {
+    if (q->direct || h->options.proxy != nullptr) {
         return q->direct ? "" : h->options.proxy;
     }
     for (size_t i = 0; i < ARRAY_LEN(variables); i++) {
         const char *value = getenv(variables[i]);
 
-        if (value != NULL && *value != '\0') {
+        if (value != nullptr && *value != '\0') {
             return value;
         }
     }
@@ -210,7 +209,7 @@ set_proxy(const struct transfer *t)
     OCF_BUF struct buf login = BUF_INIT_SECRET(strlen(proxy) + 1);
     OCF_BUF struct buf url = BUF_INIT(strlen(proxy) + 1);
 
-    if (host == NULL) {
+    if (host == nullptr) {
         SET(CURLOPT_PROXY, proxy);
         return;
     }
@@ -245,7 +244,7 @@ set_security(const struct transfer *t)
      * Trust either ca_file or the system's directory; at most one of them is set. Setting both
      * options replaces libcurl's defaults, so that it does not load the system's CA bundle.
      */
-    if (options->ca_file != NULL || t->ca_directory != NULL) {
+    if (options->ca_file != nullptr || t->ca_directory != nullptr) {
         SET(CURLOPT_CAINFO, options->ca_file);
         SET(CURLOPT_PROXY_CAINFO, options->ca_file);
         SET(CURLOPT_CAPATH, t->ca_directory);
@@ -280,12 +279,12 @@ set_local_server(struct transfer *t)
     char rule[HTTP_HOST_MAX];
 
     (void)snprintf(rule, sizeof(rule), "::%s", t->x->request.local_server);
-    t->connect_to = must_have(curl_slist_append(NULL, rule));
+    t->connect_to = must_have(curl_slist_append(nullptr, rule));
     SET(CURLOPT_CONNECT_TO, t->connect_to);
     SET(CURLOPT_SSL_VERIFYPEER, 0L);
     SET(CURLOPT_SSL_VERIFYHOST, 0L);
     /* There is no other address to try, so a busy server gets the whole time to accept. */
-    SET(CURLOPT_OPENSOCKETFUNCTION, (curl_opensocket_callback)NULL);
+    SET(CURLOPT_OPENSOCKETFUNCTION, (curl_opensocket_callback) nullptr);
 }
 
 static void
@@ -296,7 +295,7 @@ begin_transfer(struct transfer *t, struct http *h, struct http_exchange *x, stru
     *t = (struct transfer){
         .h = h, .x = x, .easy = must_have(curl_easy_init()), .ca_directory = h->ca_directory};
     http_exchange_done(x);
-    x->error = (struct err){0};
+    x->error = (struct err){};
     x->answer.body = q->secret ? BUF_INIT_SECRET(q->max_answer) : BUF_INIT(q->max_answer);
     for (size_t i = 0; i < q->n_headers; i++) {
         t->headers = must_have(curl_slist_append(t->headers, q->headers[i]));
@@ -305,7 +304,7 @@ begin_transfer(struct transfer *t, struct http *h, struct http_exchange *x, stru
     SET(CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
     SET(CURLOPT_CUSTOMREQUEST, q->method);
     SET(CURLOPT_HTTPHEADER, t->headers);
-    if (q->body != NULL) {
+    if (q->body != nullptr) {
         SET(CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)q->body_len);
         SET(CURLOPT_POSTFIELDS, q->body);
     }
@@ -315,7 +314,7 @@ begin_transfer(struct transfer *t, struct http *h, struct http_exchange *x, stru
     }
     set_security(t);
     set_timeout(t, d);
-    if (q->local_server != NULL) {
+    if (q->local_server != nullptr) {
         set_local_server(t);
     }
     SET(CURLOPT_WRITEFUNCTION, on_body);
@@ -379,10 +378,10 @@ static char *
 origin_of(const char *url, char out[HTTP_HOST_MAX])
 {
     const char *scheme_end = strstr(url, "://");
-    const char *host = scheme_end == NULL ? url : scheme_end + 3;
+    const char *host = scheme_end == nullptr ? url : scheme_end + 3;
     const char *user_end = memrchr(host, '@', strcspn(host, "/?"));
 
-    host = user_end == NULL ? host : user_end + 1;
+    host = user_end == nullptr ? host : user_end + 1;
     (void)snprintf(out, HTTP_HOST_MAX, "%.*s", (int)strcspn(host, "/?"), host);
     return out;
 }
@@ -391,16 +390,16 @@ origin_of(const char *url, char out[HTTP_HOST_MAX])
 static bool
 is_in_no_proxy(const char *url)
 {
-    const char *entry = getenv("no_proxy") != NULL ? getenv("no_proxy") : getenv("NO_PROXY");
+    const char *entry = getenv("no_proxy") != nullptr ? getenv("no_proxy") : getenv("NO_PROXY");
     char host[HTTP_HOST_MAX];
     size_t host_len = strcspn(origin_of(url, host), ":");
 
-    while (entry != NULL && *entry != '\0') {
+    while (entry != nullptr && *entry != '\0') {
         const char *name = entry + strspn(entry, ", .");
         size_t len = strcspn(name, ", ");
-        const char *tail = len > 0 && len <= host_len ? host + host_len - len : NULL;
+        const char *tail = len > 0 && len <= host_len ? host + host_len - len : nullptr;
 
-        if ((len == 1 && *name == '*') || (tail != NULL && strncasecmp(tail, name, len) == 0 &&
+        if ((len == 1 && *name == '*') || (tail != nullptr && strncasecmp(tail, name, len) == 0 &&
                                            (tail == host || tail[-1] == '.'))) {
             return true;
         }
@@ -421,9 +420,9 @@ proxy_of(const struct transfer *t, CURLcode c)
     const char *host = text_after_userinfo(proxy);
 
     if (*proxy == '\0' || (c != CURLE_COULDNT_RESOLVE_PROXY && is_in_no_proxy(t->x->request.url))) {
-        return NULL;
+        return nullptr;
     }
-    return host == NULL ? proxy : host;
+    return host == nullptr ? proxy : host;
 }
 
 static bool
@@ -492,9 +491,9 @@ describe(struct http_exchange *x, enum err_code code, const char *host, bool is_
 {
     const struct wording *w = wordings;
     const char *kind = is_proxy ? "proxy " : "";
-    const char *server = x->request.server != NULL ? x->request.server : "AWS API";
+    const char *server = x->request.server != nullptr ? x->request.server : "AWS API";
 
-    while (w->code != ERR_NONE && (w->code != code || strstr(detail, w->sign) == NULL)) {
+    while (w->code != ERR_NONE && (w->code != code || strstr(detail, w->sign) == nullptr)) {
         w++;
     }
     if (is_proxy || text_begins_with(w->before, "cannot resolve")) {
@@ -533,13 +532,13 @@ explain(const struct transfer *t, CURLcode c)
     long tunnel_status = 0;
     char host[HTTP_HOST_MAX];
 
-    if (c == CURLE_SSL_CACERT_BADFILE && t->h->options.ca_file != NULL) {
+    if (c == CURLE_SSL_CACERT_BADFILE && t->h->options.ca_file != nullptr) {
         x->answer.sent = false;
         describe_ca_file(t->h->options.ca_file, detail, &x->error);
         return;
     }
     (void)curl_easy_getinfo(t->easy, CURLINFO_HTTP_CONNECTCODE, &tunnel_status);
-    if (proxy == NULL || !is_fault_of_proxy(t, c, tunnel_status)) {
+    if (proxy == nullptr || !is_fault_of_proxy(t, c, tunnel_status)) {
         describe(x, code_of(c, t), origin_of(x->request.url, host), false, detail);
         return;
     }
@@ -563,8 +562,8 @@ explain(const struct transfer *t, CURLcode c)
     if (x->error.code != -ERR_TLS) {
         x->error.code = -ERR_PROXY;
         (void)err_advise(&x->error, "check the proxy, then %s",
-                         t->h->options.proxy != NULL ? "parameter proxy"
-                                                     : "https_proxy of Pacemaker");
+                         t->h->options.proxy != nullptr ? "parameter proxy"
+                                                        : "https_proxy of Pacemaker");
     }
 }
 
@@ -622,7 +621,7 @@ finish_or_repeat(struct transfer *t, CURLcode result, struct deadline d)
     }
     read_result(t, c);
     end_transfer(t);
-    if (t->x->error.code != -ERR_TLS || t->ca_directory == NULL) {
+    if (t->x->error.code != -ERR_TLS || t->ca_directory == nullptr) {
         return false;
     }
     /*
@@ -631,7 +630,7 @@ finish_or_repeat(struct transfer *t, CURLcode result, struct deadline d)
      * bundle. This is safe even for a write, because the TLS handshake failed before the request
      * was sent.
      */
-    t->h->ca_directory = NULL;
+    t->h->ca_directory = nullptr;
     begin_transfer(t, t->h, t->x, d);
     return true;
 }
@@ -643,14 +642,14 @@ wait_for_answers(struct http *h, struct deadline d)
 
     while (n_running > 0) {
         struct curl_waitfd cancel = {.fd = d.cancel_fd, .events = CURL_WAIT_POLLIN};
-        const CURLMsg *m = NULL;
+        const CURLMsg *m = nullptr;
         int queued = 0;
 
         if (curl_multi_perform(h->multi, &n_running) != CURLM_OK) {
             return -ERR_SYSTEM;
         }
-        while ((m = curl_multi_info_read(h->multi, &queued)) != NULL) {
-            char *private = NULL;
+        while ((m = curl_multi_info_read(h->multi, &queued)) != nullptr) {
+            char *private = nullptr;
 
             if (m->msg == CURLMSG_DONE &&
                 curl_easy_getinfo(m->easy_handle, CURLINFO_PRIVATE, &private) == CURLE_OK) {
@@ -660,7 +659,7 @@ wait_for_answers(struct http *h, struct deadline d)
         }
         if (n_running > 0 &&
             curl_multi_poll(h->multi, &cancel, d.cancel_fd >= 0 ? 1 : 0,
-                            addresses_check(&h->addresses, POLL_MAX_MS), NULL) != CURLM_OK) {
+                            addresses_check(&h->addresses, POLL_MAX_MS), nullptr) != CURLM_OK) {
             return -ERR_SYSTEM;
         }
         if (cancel.revents != 0) {
@@ -683,7 +682,7 @@ send_requests(void *arg, struct http_exchange *const *exchanges, size_t n, struc
     }
     rc = wait_for_answers(h, d);
     for (size_t i = 0; i < n; i++) {
-        if (transfers[i].easy != NULL) {
+        if (transfers[i].easy != nullptr) {
             end_transfer(&transfers[i]);
             (void)err_set(&exchanges[i]->error, ERR_CANCELLED,
                           "cancelled before the answer arrived");
@@ -696,7 +695,7 @@ void
 http_exchange_done(struct http_exchange *x)
 {
     buf_done(&x->answer.body);
-    x->answer = (struct http_answer){0};
+    x->answer = (struct http_answer){};
 }
 
 /* --- the transport --------------------------------------------------------------------------- */
@@ -705,14 +704,14 @@ http_exchange_done(struct http_exchange *x)
 static bool
 is_hashed_directory(const char *path)
 {
-    const struct dirent *entry = NULL;
+    const struct dirent *entry = nullptr;
     DIR *dir = opendir(path);
     bool found = false;
 
-    if (dir == NULL) {
+    if (dir == nullptr) {
         return false;
     }
-    while (!found && (entry = readdir(dir)) != NULL) {
+    while (!found && (entry = readdir(dir)) != nullptr) {
         found = strlen(entry->d_name) == 10 && strspn(entry->d_name, "0123456789abcdef") == 8 &&
                 strcmp(entry->d_name + 8, ".0") == 0;
     }
@@ -737,7 +736,7 @@ find_ca_directory(void)
 #if LIBCURL_VERSION_NUM >= 0x075400
     const curl_version_info_data *v = curl_version_info(CURLVERSION_NOW);
 
-    if (v->age >= CURLVERSION_TENTH && v->capath != NULL && is_hashed_directory(v->capath)) {
+    if (v->age >= CURLVERSION_TENTH && v->capath != nullptr && is_hashed_directory(v->capath)) {
         return v->capath;
     }
 #endif
@@ -746,7 +745,7 @@ find_ca_directory(void)
             return usual[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /*
@@ -808,7 +807,7 @@ check_ca_file(const char *path, struct err *e)
 {
     struct stat st;
 
-    if (path == NULL || stat(path, &st) < 0) {
+    if (path == nullptr || stat(path, &st) < 0) {
         return 0;
     }
     if (!S_ISREG(st.st_mode)) {
@@ -824,7 +823,7 @@ check_ca_file(const char *path, struct err *e)
 int
 http_open(const struct http_options *options, struct http_transport *ret, struct err *e)
 {
-    struct http *h = NULL;
+    struct http *h = nullptr;
 
     TRY(check_ca_file(options->ca_file, e));
     prepare_resolver();
@@ -833,7 +832,7 @@ http_open(const struct http_options *options, struct http_transport *ret, struct
     }
     h = NEW(struct http, 1);
     h->options = *options;
-    h->ca_directory = options->ca_file == NULL ? find_ca_directory() : NULL;
+    h->ca_directory = options->ca_file == nullptr ? find_ca_directory() : nullptr;
     h->multi = must_have(curl_multi_init());
     (void)curl_multi_setopt(h->multi, CURLMOPT_MAX_TOTAL_CONNECTIONS, max_connections());
     /*
@@ -855,7 +854,7 @@ http_close(struct http_transport *transport)
         (void)curl_multi_cleanup(h->multi);
         curl_global_cleanup();
         free(h);
-        *transport = (struct http_transport){0};
+        *transport = (struct http_transport){};
     }
 }
 
@@ -868,7 +867,7 @@ http_close(struct http_transport *transport)
 static bool
 is_plain_host(const char *host, size_t len)
 {
-    return memchr(host, '@', len) == NULL && (*host == '[' || memchr(host, '%', len) == NULL);
+    return memchr(host, '@', len) == nullptr && (*host == '[' || memchr(host, '%', len) == nullptr);
 }
 
 /* Split a URL that libcurl has normalised: "SCHEME://HOST[:PORT]/PATH". */
@@ -900,12 +899,12 @@ http_url_parse(const char *url, struct http_url *ret, struct err *e)
 {
     const char *rest = text_after_userinfo(url);
     CURLU *u = must_have(curl_url());
-    char *normalised = NULL;
+    char *normalised = nullptr;
     /*
      * Accept only printable ASCII without blanks. libcurl would convert other characters, and the
      * host or path in the request would differ from the signed host or path.
      */
-    CURLUcode c = text_is_word(url) && strpbrk(url, "?#") == NULL
+    CURLUcode c = text_is_word(url) && strpbrk(url, "?#") == nullptr
                       ? curl_url_set(u, CURLUPART_URL, url, CURLU_DISALLOW_USER)
                       : CURLUE_MALFORMED_INPUT;
     bool valid = false;
@@ -922,7 +921,7 @@ http_url_parse(const char *url, struct http_url *ret, struct err *e)
     if (!valid) {
         return err_set(e, ERR_PARAM,
                        "\"%s%.200s\" is not a base URL: http://HOST[:PORT][/PATH] or https://...",
-                       rest == NULL ? "" : "...@", rest == NULL ? url : rest);
+                       rest == nullptr ? "" : "...@", rest == nullptr ? url : rest);
     }
     return 0;
 }

@@ -15,16 +15,16 @@
  * so a request goes only to the host in its URL.
  */
 
-#define HTTP_HEADERS_MAX    8
-#define HTTP_URL_MAX        2048
-#define HTTP_HOST_MAX       264
-#define HTTP_REQUEST_ID_MAX 64
+constexpr int HTTP_HEADERS_MAX = 8;
+constexpr int HTTP_URL_MAX = 2048;
+constexpr int HTTP_HOST_MAX = 264;
+constexpr int HTTP_REQUEST_ID_MAX = 64;
 /*
  * Maximum combined size, in bytes, of the answer bodies of all parallel exchanges. The limit keeps
  * an action below 64 MiB of memory, given that the libraries take 18 MiB and parsing an answer
  * takes up to 25 MiB.
  */
-#define HTTP_BODIES_MAX (8 * 1024 * 1024)
+constexpr int HTTP_BODIES_MAX = 8 * 1024 * 1024;
 
 /* The advice for a reply that AWS would not send. */
 #define HTTP_ADVICE_WRONG_SERVER "check parameter endpoint_url, then the proxy"

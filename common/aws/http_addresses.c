@@ -16,20 +16,20 @@
  * address answers, the timeout is doubled, because a SYN packet may have been lost and the kernel
  * retransmits it only after one second.
  */
-#define PATIENCE_MS   1000
-#define DOUBLINGS_MAX 4
+constexpr int PATIENCE_MS = 1000;
+constexpr int DOUBLINGS_MAX = 4;
 /*
  * Connecting to one address may use at most a third of the request's remaining time. The other two
  * thirds are needed for the TLS handshake and the answer, which each take about as long as
  * connecting.
  */
-#define PATIENCE_PART 3
+constexpr int PATIENCE_PART = 3;
 /*
  * After a connection attempt fails, curl_multi_perform() is called this many times without a pause.
  * libcurl 7.88 needs one call to notice the failure and another to try the next address, so a pause
  * between the calls would delay the request by up to a second.
  */
-#define CALLS 2
+constexpr int CALLS = 2;
 
 static bool
 is_silent(const struct addresses *all, const struct sockaddr_storage *address)
@@ -58,7 +58,7 @@ static void
 watch(const struct address_use *use, int fd)
 {
     struct addresses *all = use->all;
-    uint64_t now_ms = clock_system.mono_ms(NULL);
+    uint64_t now_ms = clock_system.mono_ms(nullptr);
     uint64_t part_ms = use->end_ms > now_ms ? (use->end_ms - now_ms) / PATIENCE_PART : 0;
     uint64_t until_ms = now_ms + MIN(part_ms, (uint64_t)PATIENCE_MS << use->doublings);
     size_t i = 0;
@@ -75,13 +75,12 @@ watch(const struct address_use *use, int fd)
 }
 
 curl_socket_t
-addresses_open(void *arg, curlsocktype purpose, struct curl_sockaddr *address)
+addresses_open(void *arg, curlsocktype, struct curl_sockaddr *address)
 {
     struct address_use *use = arg;
-    struct sockaddr_storage asked = {0};
+    struct sockaddr_storage asked = {};
     int fd = -1;
 
-    (void)purpose;
     if (address->addrlen <= sizeof(asked)) {
         memcpy(&asked, &address->addr, address->addrlen);
     }
@@ -108,7 +107,7 @@ addresses_open(void *arg, curlsocktype purpose, struct curl_sockaddr *address)
 static int
 tcp_state(int fd)
 {
-    struct tcp_info info = {0};
+    struct tcp_info info = {};
     socklen_t len = sizeof(info);
 
     return getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &len) == 0 ? info.tcpi_state : 0;
@@ -137,7 +136,7 @@ add_losers(struct addresses *all)
 int
 addresses_check(struct addresses *all, int max_ms)
 {
-    uint64_t now_ms = clock_system.mono_ms(NULL);
+    uint64_t now_ms = clock_system.mono_ms(nullptr);
     uint64_t next_ms = now_ms + (uint64_t)max_ms;
     size_t kept = 0;
 

@@ -14,8 +14,8 @@
  * works.
  */
 
-#define ADDRESSES_CONNECTING_MAX 64
-#define ADDRESSES_SILENT_MAX     16
+constexpr int ADDRESSES_CONNECTING_MAX = 64;
+constexpr int ADDRESSES_SILENT_MAX = 16;
 
 /* A socket that is still connecting. */
 struct connecting {

@@ -23,10 +23,10 @@
 #include <sys/param.h>
 #include <sys/random.h>
 
-#define PAUSE_TRANSIENT_MS 200
-#define PAUSE_THROTTLED_MS 500
-#define PAUSE_MAX_MS       5000
-#define DOUBLINGS_MAX      5 /* after this many doublings, every pause has reached its limit */
+constexpr int PAUSE_TRANSIENT_MS = 200;
+constexpr int PAUSE_THROTTLED_MS = 500;
+constexpr int PAUSE_MAX_MS = 5000;
+constexpr int DOUBLINGS_MAX = 5; /* after this many doublings, every pause has reached its limit */
 
 static bool (*watcher)(void *arg, const struct err *e);
 static void *watcher_arg;
@@ -81,7 +81,7 @@ plan_retry(const struct http_retry_ops *ops, struct http_job *job)
     uint64_t left_ms = deadline_left_ms(job->deadline);
     uint64_t pause_ms = 0;
 
-    if (class == ERR_CLASS_AUTH && ops->refresh != NULL && !job->refreshed && left_ms > 0) {
+    if (class == ERR_CLASS_AUTH && ops->refresh != nullptr && !job->refreshed && left_ms > 0) {
         log_debug("attempt %u failed: %s; renewing the credentials", job->attempts,
                   job->error.text);
         job->refreshed = true;
@@ -98,7 +98,7 @@ plan_retry(const struct http_retry_ops *ops, struct http_job *job)
     log_debug("attempt %u failed: %s; retrying in %llu ms", job->attempts, job->error.text,
               (unsigned long long)pause_ms);
     job->due_ms = deadline_now_ms(job->deadline) + pause_ms;
-    return watcher == NULL || watcher(watcher_arg, &job->error);
+    return watcher == nullptr || watcher(watcher_arg, &job->error);
 }
 
 /* Build the request of the next attempt. Returns false if no attempt can be made. */
@@ -111,7 +111,7 @@ begin_attempt(const struct http_retry_ops *ops, struct http_job *job)
         (void)err_set(&job->error, ERR_TIMEOUT, "timed out before the first attempt");
         (void)err_advise(&job->error, "raise the timeout of this operation");
     }
-    if (left_ms == 0 || (ops->prepare != NULL && ops->prepare(ops->arg, job) < 0)) {
+    if (left_ms == 0 || (ops->prepare != nullptr && ops->prepare(ops->arg, job) < 0)) {
         return false;
     }
     job->x.request.attempt_ms = MIN(job->x.request.attempt_ms, left_ms);

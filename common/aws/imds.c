@@ -13,9 +13,9 @@
 
 #define TOKEN_PATH  "api/token"
 #define TOKEN_TTL_S "21600" /* lifetime of a session token: six hours, the maximum */
-#define TOKEN_MAX   1024
-#define VALUE_MAX   65536
-#define ATTEMPT_MS  1000 /* timeout of an attempt; IMDS normally answers in a few ms */
+constexpr int TOKEN_MAX = 1024;
+constexpr int VALUE_MAX = 65536;
+constexpr int ATTEMPT_MS = 1000; /* timeout of an attempt; IMDS normally answers in a few ms */
 
 const char *
 imds_default_url(void)
@@ -23,10 +23,10 @@ imds_default_url(void)
     const char *url = aws_getenv("AWS_EC2_METADATA_SERVICE_ENDPOINT");
     const char *mode = aws_getenv("AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE");
 
-    if (url != NULL) {
+    if (url != nullptr) {
         return url;
     }
-    return mode != NULL && strcasecmp(mode, "IPv6") == 0 ? IMDS_IPV6_URL : IMDS_DEFAULT_URL;
+    return mode != nullptr && strcasecmp(mode, "IPv6") == 0 ? IMDS_IPV6_URL : IMDS_DEFAULT_URL;
 }
 
 void
@@ -92,7 +92,7 @@ classify(void *arg, struct http_job *job)
     switch (job->x.answer.status) {
     case 200:
         item->value = job->x.answer.body;
-        job->x.answer.body = (struct buf){0};
+        job->x.answer.body = (struct buf){};
         return 0;
     case 401:
         (void)err_set(e, ERR_CREDENTIALS, "metadata service refuses the session token");
@@ -179,7 +179,7 @@ imds_get(struct imds *m, struct imds_item *items, size_t n, struct deadline d)
     const struct http_retry_ops ops = {
         .prepare = prepare, .classify = classify, .refresh = refresh, .arg = m};
     OCF_FREE struct http_job *jobs = NEW(struct http_job, n);
-    struct err e = {0};
+    struct err e = {};
     int rc = get_token(m, d, &e);
 
     for (size_t i = 0; i < n; i++) {

@@ -14,7 +14,7 @@
 
 #define IMDS_DEFAULT_URL "http://169.254.169.254"
 #define IMDS_IPV6_URL    "http://[fd00:ec2::254]"
-#define IMDS_URL_MAX     512
+constexpr int IMDS_URL_MAX = 512;
 
 /*
  * A client of the metadata service. The pointers refer to caller-owned memory, which must stay

@@ -10,10 +10,10 @@
 #include <fcntl.h>
 #include <stdio.h>
 
-#define NIC_PATH     "meta-data/network/interfaces/macs/%.40s/%s"
-#define PATH_LEN_MAX 128
-#define KEY_MAX      1024
-#define VALUE_MAX    512
+#define NIC_PATH "meta-data/network/interfaces/macs/%.40s/%s"
+constexpr int PATH_LEN_MAX = 128;
+constexpr int KEY_MAX = 1024;
+constexpr int VALUE_MAX = 512;
 
 /*
  * Build the cache key for a value that is valid until the next boot. The key contains the boot id,
@@ -51,7 +51,7 @@ cached_value(struct ec2_instance *n, const char *path, struct deadline d, struct
     }
     TRY(rc);
     if (ret->len == 0 || strlen(buf_str(ret)) != ret->len || !text_is_word(buf_str(ret)) ||
-        strpbrk(buf_str(ret), "\"'<>") != NULL) {
+        strpbrk(buf_str(ret), "\"'<>") != nullptr) {
         buf_done(ret); /* the caller may try again with the same buffer */
         return err_set(e, ERR_MALFORMED, "metadata service sent an invalid %s", path);
     }
@@ -117,7 +117,7 @@ fetch_ids(struct ec2_instance *n, const struct netif_link *link, struct deadline
           struct err *e)
 {
     static const char *const leaves[] = {"interface-id", "vpc-id", "subnet-id"};
-    OCF_CLEANUP(nic_values_done) struct nic_values v = {0};
+    OCF_CLEANUP(nic_values_done) struct nic_values v = {};
     int rc = fetch_nic_values(n, link->mac, leaves, ARRAY_LEN(leaves), d, &v);
 
     if (rc == -ERR_NOT_FOUND) {
@@ -162,7 +162,7 @@ instance_check_interface(const char *interface, struct err *e)
 {
     struct netif_link link;
 
-    return interface == NULL ? 0 : named_link(interface, &link, e);
+    return interface == nullptr ? 0 : named_link(interface, &link, e);
 }
 
 int
@@ -171,10 +171,10 @@ instance_nic(struct ec2_instance *n, const char *interface, struct deadline d,
 {
     OCF_BUF struct buf mac = BUF_INIT(VALUE_MAX);
     OCF_BUF struct buf ids = BUF_INIT(VALUE_MAX);
-    struct instance_nic nic = {0};
+    struct instance_nic nic = {};
     char key[KEY_MAX];
 
-    if (interface != NULL) {
+    if (interface != nullptr) {
         TRY(named_link(interface, &nic.link, e));
     } else {
         TRY(cached_value(n, "meta-data/mac", d, &mac, e));
@@ -217,7 +217,7 @@ instance_nic_addresses(struct ec2_instance *n, const struct instance_nic *nic,
                        const char *const *leaves, size_t n_leaves, struct deadline d,
                        struct addr_list *ret, struct err *e)
 {
-    OCF_CLEANUP(nic_values_done) struct nic_values v = {0};
+    OCF_CLEANUP(nic_values_done) struct nic_values v = {};
     struct addr_list found = {.n = 0};
 
     if (n_leaves > INSTANCE_LEAVES_MAX) {

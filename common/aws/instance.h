@@ -81,7 +81,7 @@ int instance_check_interface(const char *interface, struct err *e) OCF_MUST_CHEC
 int instance_primary_ip(struct ec2_instance *n, const struct instance_nic *nic, struct deadline d,
                         struct addr *ret, struct err *e) OCF_MUST_CHECK;
 
-#define INSTANCE_LEAVES_MAX 4
+constexpr int INSTANCE_LEAVES_MAX = 4;
 
 /*!
  * \brief Get the current addresses of an ENI from IMDS

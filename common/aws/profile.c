@@ -31,7 +31,7 @@ aws_getenv(const char *name)
 {
     const char *value = getenv(name);
 
-    return value == NULL || *value == '\0' ? NULL : value;
+    return value == nullptr || *value == '\0' ? nullptr : value;
 }
 
 /* --- syntax ---------------------------------------------------------------------------------- */
@@ -62,7 +62,7 @@ parse_head(char *text)
 {
     struct profile_setting head = {.kind = "", .section = text, .key = "", .value = ""};
     char *name = strpbrk(text, " \t");
-    size_t len = name == NULL ? 0 : (size_t)(name - text);
+    size_t len = name == nullptr ? 0 : (size_t)(name - text);
 
     if ((len != strlen("profile") || strncmp(text, "profile", len) != 0) &&
         (len != strlen("services") || strncmp(text, "services", len) != 0)) {
@@ -87,7 +87,7 @@ parse_head(char *text)
 static const char *
 describe_error(const char *text, const char *error)
 {
-    bool full_width = strstr(text, "\xef\xbc") != NULL || strstr(text, "\xef\xbd") != NULL;
+    bool full_width = strstr(text, "\xef\xbc") != nullptr || strstr(text, "\xef\xbd") != nullptr;
 
     return full_width ? "full-width characters instead of ASCII" : error;
 }
@@ -104,41 +104,41 @@ parse_line(struct parser *p, char *line, struct profile_setting *ret)
     char *sign = strpbrk(text, text[0] == '[' ? "]" : "=:");
 
     if (text[0] == '\0' || text[0] == '#' || text[0] == ';') {
-        return NULL;
+        return nullptr;
     }
-    if (sign != NULL) {
+    if (sign != nullptr) {
         *sign = '\0';
     }
     if (text[0] == '[') {
         *p = (struct parser){.indent = SIZE_MAX};
-        if (sign == NULL) {
+        if (sign == nullptr) {
             return describe_error(text, "a section without \"]\"");
         }
         *ret = p->last = parse_head(text_trim(text + 1));
-        return NULL;
+        return nullptr;
     }
     /*
      * An indented line is either the continuation of a value, which is ignored, or a nested
      * setting.
      */
-    if (indent > p->indent && sign == NULL) {
-        return NULL;
+    if (indent > p->indent && sign == nullptr) {
+        return nullptr;
     }
     if (indent > p->indent && p->last.value[0] == '\0') {
         *ret = p->last;
         ret->subkey = text_trim(text);
         ret->value = without_comment(sign + 1);
-        return NULL;
+        return nullptr;
     }
     p->indent = indent;
     p->last.key = text_trim(text);
-    p->last.value = sign == NULL ? "" : without_comment(sign + 1);
-    if (sign == NULL) {
+    p->last.value = sign == nullptr ? "" : without_comment(sign + 1);
+    if (sign == nullptr) {
         return describe_error(text, "no \"=\"");
     }
     *ret = p->last;
-    return describe_error(text,
-                          ret->section == NULL ? "a setting before the first [section]" : NULL);
+    return describe_error(text, ret->section == nullptr ? "a setting before the first [section]"
+                                                        : nullptr);
 }
 
 /* Split the text of a file into settings. A line may end with LF, CR LF or CR. */
@@ -148,17 +148,17 @@ parse_file(const char *path, struct profile_file *f, struct err *damage, struct 
     struct parser parser = {.indent = SIZE_MAX};
     char *rest = f->text.data;
 
-    for (unsigned number = 1; rest != NULL; number++) {
+    for (unsigned number = 1; rest != nullptr; number++) {
         bool crlf = strncmp(rest + strcspn(rest, "\r\n"), "\r\n", 2) == 0;
-        struct profile_setting setting = {0};
+        struct profile_setting setting = {};
         const char *error = parse_line(&parser, strsep(&rest, "\r\n"), &setting);
 
         rest = crlf ? rest + 1 : rest;
         setting.line = number;
-        if (error != NULL && damage->code == 0) {
+        if (error != nullptr && damage->code == 0) {
             (void)err_set(damage, ERR_PROFILE, "%s line %u has %s", path, number, error);
         }
-        if (setting.section != NULL &&
+        if (setting.section != nullptr &&
             ARRAY_ADD(&f->settings, &f->n_settings, PROFILE_SETTINGS_MAX, &setting) < 0) {
             return err_set(e, ERR_PROFILE, "cannot read %s: file is too large", path);
         }
@@ -200,7 +200,7 @@ read_text(const char *path, const char *sign_of_secret, struct buf *ret, struct 
         return err_set(e, ERR_PROFILE, "%s is not a text file (it contains a NUL byte)", path);
     }
     if ((st.st_mode & (S_IRGRP | S_IROTH)) != 0 &&
-        strcasestr(buf_str(ret), sign_of_secret) != NULL) {
+        strcasestr(buf_str(ret), sign_of_secret) != nullptr) {
         log_warning("%s is readable by other users: chmod 600", path);
     }
     return 0;
@@ -220,13 +220,13 @@ static const char *
 find_in_home(const char *name, char out[PATH_MAX])
 {
     const char *home = aws_getenv("HOME");
-    const struct passwd *user = home == NULL ? getpwuid(geteuid()) : NULL;
+    const struct passwd *user = home == nullptr ? getpwuid(geteuid()) : nullptr;
 
-    home = user != NULL ? user->pw_dir : home;
-    if (home == NULL || snprintf(out, PATH_MAX, "%s/.aws/%s", home, name) >= PATH_MAX) {
-        return NULL;
+    home = user != nullptr ? user->pw_dir : home;
+    if (home == nullptr || snprintf(out, PATH_MAX, "%s/.aws/%s", home, name) >= PATH_MAX) {
+        return nullptr;
     }
-    return access(out, F_OK) == 0 ? out : NULL;
+    return access(out, F_OK) == 0 ? out : nullptr;
 }
 
 /* Read the file at `path`, which must exist. If `path` is NULL, read ~/.aws/NAME if it exists. */
@@ -236,8 +236,8 @@ read_settings(const char *path, const char *name, struct profile_file *ret, stru
 {
     char in_home[PATH_MAX];
 
-    path = path != NULL ? path : find_in_home(name, in_home);
-    if (path == NULL) {
+    path = path != nullptr ? path : find_in_home(name, in_home);
+    if (path == nullptr) {
         return 0;
     }
     ret->text = BUF_INIT_SECRET(PROFILE_FILE_MAX);
@@ -248,7 +248,7 @@ read_settings(const char *path, const char *name, struct profile_file *ret, stru
 int
 profile_files_read(const char *credentials_path, struct profile_files *ret, struct err *e)
 {
-    if (credentials_path != NULL) {
+    if (credentials_path != nullptr) {
         return read_settings(credentials_path, "credentials", &ret->credentials, &ret->damage, e);
     }
     TRY(read_settings(aws_getenv("AWS_SHARED_CREDENTIALS_FILE"), "credentials", &ret->credentials,
@@ -263,7 +263,7 @@ profile_files_done(struct profile_files *f)
     buf_done(&f->config.text);
     free(f->credentials.settings);
     free(f->config.settings);
-    *f = (struct profile_files){0};
+    *f = (struct profile_files){};
 }
 
 /* --- values ---------------------------------------------------------------------------------- */
@@ -278,39 +278,40 @@ find(const struct profile_file *f, const char *kind, const char *section, const 
 {
     for (size_t i = f->n_settings; i-- > 0;) {
         const struct profile_setting *s = &f->settings[i];
-        bool has_subkey = subkey == NULL ? s->subkey == NULL
-                                         : s->subkey != NULL && strcasecmp(s->subkey, subkey) == 0;
+        bool has_subkey = subkey == nullptr
+                              ? s->subkey == nullptr
+                              : s->subkey != nullptr && strcasecmp(s->subkey, subkey) == 0;
 
         if (has_subkey && strcmp(s->kind, kind) == 0 && strcmp(s->section, section) == 0 &&
             strcasecmp(s->key, key) == 0) {
             return s->value;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static const char *
 find_in_profile(const struct profile_file *f, const char *profile, const char *key)
 {
-    const char *value = find(f, "profile", profile, key, NULL);
+    const char *value = find(f, "profile", profile, key, nullptr);
 
-    return value != NULL ? value : find(f, "", profile, key, NULL);
+    return value != nullptr ? value : find(f, "", profile, key, nullptr);
 }
 
 /* Return the first argument that is neither NULL nor empty, or NULL if there is none. */
 static const char *
 either(const char *first, const char *second)
 {
-    const char *value = first != NULL && *first != '\0' ? first : second;
+    const char *value = first != nullptr && *first != '\0' ? first : second;
 
-    return value != NULL && *value != '\0' ? value : NULL;
+    return value != nullptr && *value != '\0' ? value : nullptr;
 }
 
 bool
 profile_exists(const struct profile_files *f, const char *profile)
 {
-    return find_in_profile(&f->credentials, profile, "") != NULL ||
-           find_in_profile(&f->config, profile, "") != NULL;
+    return find_in_profile(&f->credentials, profile, "") != nullptr ||
+           find_in_profile(&f->config, profile, "") != nullptr;
 }
 
 const char *
@@ -329,7 +330,7 @@ is_about_keys(const char *name)
         "secretkey",  "session_token", "sessiontoken", "aws_role_arn", "aws_secret"};
 
     for (size_t i = 0; i < ARRAY_LEN(signs); i++) {
-        if (strcasestr(name, signs[i]) != NULL) {
+        if (strcasestr(name, signs[i]) != nullptr) {
             return true;
         }
     }
@@ -364,9 +365,9 @@ const char *
 profile_endpoint_url(const struct profile_files *f, const char *profile, const char *service)
 {
     const char *section = profile_value(f, profile, "services");
-    const char *url = NULL;
+    const char *url = nullptr;
 
-    if (section != NULL) {
+    if (section != nullptr) {
         url = either(find(&f->credentials, "services", section, service, "endpoint_url"),
                      find(&f->config, "services", section, service, "endpoint_url"));
     }

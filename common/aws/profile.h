@@ -17,8 +17,8 @@
  * configloader.py. A test compares this parser with configloader.py.
  */
 
-#define PROFILE_FILE_MAX     (1024 * 1024)
-#define PROFILE_SETTINGS_MAX 100000 /* maximum number of settings in one file */
+constexpr int PROFILE_FILE_MAX = 1024 * 1024;
+constexpr int PROFILE_SETTINGS_MAX = 100000; /* maximum number of settings in one file */
 
 /* The contents of a file; zeroed if the file is missing. */
 struct profile_file {

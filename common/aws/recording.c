@@ -20,6 +20,9 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 
+/* Room for all values of a request and its answer. */
+constexpr int SEEN_MAX = 4 * 1024 * 1024;
+
 /* These errno values stand for failures that no system call reports. */
 #define NOT_PRIVATE EKEYREJECTED
 #define FULL        EXFULL
@@ -50,14 +53,14 @@ add_header(struct buf *seen, const char *name, const char *value, struct buf *ou
 
 /* The host and the headers of the request are not used: they hold names and credentials. */
 static void
-compose(const struct aws_call *c, const struct http_answer *a, struct buf *out)
+compose(const struct recorded_request *c, const struct http_answer *a, struct buf *out)
 {
-    OCF_BUF struct buf seen = BUF_INIT_SECRET(AWS_FORM_MAX + AWS_ANSWER_MAX);
+    OCF_BUF struct buf seen = BUF_INIT_SECRET(SEEN_MAX);
 
     BUF_CAT(out, c->method, " ");
     anonymize_path(&seen, c->path, out);
     buf_adds(out, " HTTP/1.1\n");
-    add_body(&seen, &c->body, strcmp(c->path, "/") == 0, out);
+    add_body(&seen, c->body, strcmp(c->path, "/") == 0, out);
     buf_addf(out, "\nHTTP/1.1 %ld\n", a->status);
     add_header(&seen, "Content-Type", a->content_type, out);
     add_header(&seen, "x-amzn-RequestId", a->request_id, out);
@@ -70,8 +73,8 @@ compose(const struct aws_call *c, const struct http_answer *a, struct buf *out)
 static int
 count_files(int dir_fd)
 {
-    OCF_FREE struct dirent **all = NULL;
-    int n = scandirat(dir_fd, ".", &all, NULL, NULL);
+    OCF_FREE struct dirent **all = nullptr;
+    int n = scandirat(dir_fd, ".", &all, nullptr, nullptr);
 
     for (int i = 0; i < n; i++) {
         free(all[i]);
@@ -124,7 +127,7 @@ store(const char *dir, const char *name, const struct buf *text)
 
 /* The work of the child process. Returns 0 or an errno. */
 static int
-record(const char *dir, const struct aws_call *c, const struct http_answer *a)
+record(const char *dir, const struct recorded_request *c, const struct http_answer *a)
 {
     OCF_BUF struct buf text = BUF_INIT(2 * RECORDING_BODY_MAX + 2 * HTTP_URL_MAX);
     char hash[SHA256_HEX_SIZE];
@@ -144,7 +147,7 @@ record(const char *dir, const struct aws_call *c, const struct http_answer *a)
 
 /* Run record() in a child process, and wait for it until `d`. Returns 0 or an errno. */
 static int
-record_in_child(const char *dir, const struct aws_call *c, const struct http_answer *a,
+record_in_child(const char *dir, const struct recorded_request *c, const struct http_answer *a,
                 struct deadline d)
 {
     OCF_CLOSE int ended = -1; /* hangs up when the child ends */
@@ -177,21 +180,22 @@ record_in_child(const char *dir, const struct aws_call *c, const struct http_ans
 }
 
 void
-recording_write(struct recorder *r, const struct aws_call *c, const struct http_answer *answer,
-                struct deadline d)
+recording_write(struct recorder *r, const struct recorded_request *c,
+                const struct http_answer *answer, struct deadline d)
 {
-    uint64_t begun_ms = clock_system.mono_ms(NULL);
+    uint64_t begun_ms = clock_system.mono_ms(nullptr);
     const char *why = "the path must begin with /";
 
-    if (r == NULL || r->dir == NULL || r->dir[0] == '\0') {
+    if (r == nullptr || r->dir == nullptr || r->dir[0] == '\0') {
         return;
     }
     if (r->dir[0] == '/') {
         uint64_t ms = MIN(RECORDING_WAIT_MS - r->spent_ms, deadline_left_ms(d) / 10);
-        int error =
-            record_in_child(r->dir, c, answer, deadline_in(&clock_system, NULL, ms, d.cancel_fd));
+        int error = record_in_child(r->dir, c, answer,
+                                    deadline_in(&clock_system, nullptr, ms, d.cancel_fd));
 
-        r->spent_ms = MIN(r->spent_ms + clock_system.mono_ms(NULL) - begun_ms, RECORDING_WAIT_MS);
+        r->spent_ms =
+            MIN(r->spent_ms + clock_system.mono_ms(nullptr) - begun_ms, RECORDING_WAIT_MS);
         if (error == 0) {
             return;
         }
@@ -202,5 +206,5 @@ recording_write(struct recorder *r, const struct aws_call *c, const struct http_
     }
     log_warning("%s and later calls are not recorded: record_dir=\"%s\": %s", c->action, r->dir,
                 why);
-    r->dir = NULL;
+    r->dir = nullptr;
 }

@@ -2,18 +2,25 @@
 #ifndef OCF_AWS_RECORDING_H
 #define OCF_AWS_RECORDING_H
 
-#include "aws/call.h"
+#include "aws/http.h"
 
-#define RECORDING_FILES_MAX 500 /* files in the directory */
-#define RECORDING_BODY_MAX                                                                         \
-    (128 * 1024)               /* bytes of an anonymized body; a longer one is left out            \
-                                */
-#define RECORDING_WAIT_MS 2000 /* time that one action may spend on all its recordings */
+constexpr int RECORDING_FILES_MAX = 500; /* files in the directory */
+/* Bytes of an anonymized body; a longer one is left out. */
+constexpr int RECORDING_BODY_MAX = 128 * 1024;
+constexpr int RECORDING_WAIT_MS = 2000; /* time that one action may spend on all its recordings */
 
 /* The state of one action's recordings. All sessions of the action share it. */
 struct recorder {
     const char *dir; /* the parameter record_dir; NULL or "": nothing is recorded */
     uint64_t spent_ms;
+};
+
+/* What a recording has of a request. */
+struct recorded_request {
+    const char *action;
+    const char *method;
+    const char *path;
+    const struct buf *body;
 };
 
 /*!
@@ -25,7 +32,7 @@ struct recorder {
  *
  * \param[in,out] r  may be NULL
  */
-void recording_write(struct recorder *r, const struct aws_call *c, const struct http_answer *answer,
-                     struct deadline d);
+void recording_write(struct recorder *r, const struct recorded_request *c,
+                     const struct http_answer *answer, struct deadline d);
 
 #endif

@@ -4,7 +4,7 @@
 
 #include "base/macros.h"
 
-#define AWS_ID_MAX 40 /* size of a resource id such as "tgw-attach-0123456789abcdef0" */
+constexpr int AWS_ID_MAX = 40; /* size of a resource id such as "tgw-attach-0123456789abcdef0" */
 
 /*! \brief Check that \p id consists of \p prefix, '-', and 8 or 17 hex digits. */
 static inline bool
@@ -28,13 +28,14 @@ resource_id_is(const char *id, const char *prefix)
 static inline const char *
 resource_id_of(const char *text)
 {
-    const char *service = strncmp(text, "arn:", 4) == 0 ? strchr(text + 4, ':') : NULL;
+    const char *service = strncmp(text, "arn:", 4) == 0 ? strchr(text + 4, ':') : nullptr;
     const char *slash = strchr(text, '/');
 
-    return service != NULL && strncmp(service, ":ec2:", 5) == 0 && slash != NULL ? slash + 1 : text;
+    return service != nullptr && strncmp(service, ":ec2:", 5) == 0 && slash != nullptr ? slash + 1
+                                                                                       : text;
 }
 
-#define AWS_REGION_MAX 32 /* size of a region's name such as "ap-northeast-1" */
+constexpr int AWS_REGION_MAX = 32; /* size of a region's name such as "ap-northeast-1" */
 
 /*! \brief Check that \p name looks like a region, such as "ap-northeast-1" or "us-gov-west-1". */
 static inline bool

@@ -23,11 +23,11 @@ is_role_arn(const char *text)
 const char *
 aws_roles_add(struct aws_roles *roles, const char *item)
 {
-    const char *equals = is_role_arn(item) ? NULL : strchr(item, '=');
-    const char *arn = equals == NULL ? item : equals + 1;
-    OCF_FREE char *region = must_have(strndup(item, equals == NULL ? 0 : equals - item));
+    const char *equals = is_role_arn(item) ? nullptr : strchr(item, '=');
+    const char *arn = equals == nullptr ? item : equals + 1;
+    OCF_FREE char *region = must_have(strndup(item, equals == nullptr ? 0 : equals - item));
 
-    if (!is_role_arn(arn) || (equals != NULL && !region_name_is_valid(region))) {
+    if (!is_role_arn(arn) || (equals != nullptr && !region_name_is_valid(region))) {
         return "ARN or REGION=ARN, like arn:aws:iam::123456789012:role/NAME";
     }
     if (strlen(arn) >= AWS_ARN_MAX) {
@@ -35,8 +35,8 @@ aws_roles_add(struct aws_roles *roles, const char *item)
     }
     for (size_t i = 0; i < roles->n; i++) {
         if (strcmp(roles->items[i].region, region) == 0) {
-            return equals == NULL ? "only one ARN without a region"
-                                  : "only one role for each region";
+            return equals == nullptr ? "only one ARN without a region"
+                                     : "only one role for each region";
         }
     }
     if (roles->n == AWS_ROLES_MAX) {
@@ -44,13 +44,13 @@ aws_roles_add(struct aws_roles *roles, const char *item)
     }
     (void)snprintf(roles->items[roles->n].region, AWS_REGION_MAX, "%s", region);
     (void)snprintf(roles->items[roles->n++].arn, AWS_ARN_MAX, "%s", arn);
-    return NULL;
+    return nullptr;
 }
 
 const char *
 aws_role_of(const struct aws_roles *roles, const char *region)
 {
-    const char *other = NULL;
+    const char *other = nullptr;
 
     for (size_t i = 0; i < roles->n; i++) {
         if (strcmp(roles->items[i].region, region) == 0) {

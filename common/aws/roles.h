@@ -6,8 +6,8 @@
 
 /* The IAM roles that a client assumes. Each region may have its own. */
 
-#define AWS_ARN_MAX   640 /* enough for the path (512) and the name (64) of a role */
-#define AWS_ROLES_MAX 40  /* maximum number of roles in a list: one for each region */
+constexpr int AWS_ARN_MAX = 640;  /* enough for the path (512) and the name (64) of a role */
+constexpr int AWS_ROLES_MAX = 40; /* maximum number of roles in a list: one for each region */
 
 struct aws_roles {
     struct {

@@ -10,12 +10,12 @@
 
 #include <stdio.h>
 
-#define PAGES_MAX     20   /* maximum number of pages that are read for one name */
-#define ZONES_MAX     2000 /* maximum number of zones with the same name: 20 pages of 100 */
-#define SETS_MAX      320  /* maximum number of record sets with the same name: 20 pages of 16 */
-#define PATH_MAX_LEN  8192
-#define SET_XML_MAX   65536
-#define XML_DEPTH_MAX 8
+constexpr int PAGES_MAX = 20;   /* maximum number of pages that are read for one name */
+constexpr int ZONES_MAX = 2000; /* maximum number of zones with the same name: 20 pages of 100 */
+constexpr int SETS_MAX = 320; /* maximum number of record sets with the same name: 20 pages of 16 */
+constexpr int PATH_MAX_LEN = 8192;
+constexpr int SET_XML_MAX = 65536;
+constexpr int XML_DEPTH_MAX = 8;
 
 static const struct aws_service service = {
     .prefix = "route53", .env_name = "ROUTE_53", .version = "2013-04-01", .is_paced = true};
@@ -46,7 +46,7 @@ get(struct aws_session *s, struct aws_call *c, const char *action, const char *p
     aws_call_init_rest(c, &service, action, "GET", path);
     TRY(aws_call_one(s, c, d, e));
     (void)snprintf(root, sizeof(root), "%sResponse", action);
-    if (xml_root(c->answer, root) == NULL) {
+    if (xml_root(c->answer, root) == nullptr) {
         return aws_invalid_reply(e, ERR_MALFORMED, "%s: answer is not a %s", action, root);
     }
     return 0;
@@ -58,7 +58,7 @@ text_at(const struct xml_node *n, const char *path)
 {
     const char *text = xml_text(n, path);
 
-    return text == NULL ? "" : text;
+    return text == nullptr ? "" : text;
 }
 
 /* --- lists ----------------------------------------------------------------------------------- */
@@ -80,8 +80,8 @@ struct listing {
 static void
 add_parameter(struct buf *path, const char *name, const char *value)
 {
-    if (value != NULL && *value != '\0') {
-        buf_addf(path, "%c%s=", strchr(buf_str(path), '?') == NULL ? '?' : '&', name);
+    if (value != nullptr && *value != '\0') {
+        buf_addf(path, "%c%s=", strchr(buf_str(path), '?') == nullptr ? '?' : '&', name);
         buf_add_uri(path, value, "");
     }
 }
@@ -95,17 +95,17 @@ list(struct aws_session *s, const struct listing *l, const char *base, const cha
     char found[DNS_NAME_MAX];
 
     buf_adds(&path, base);
-    l->add_query(&path, name, NULL);
+    l->add_query(&path, name, nullptr);
     for (unsigned page = 0; page < PAGES_MAX && !path.overflowed; page++) {
         OCF_AWS_CALL struct aws_call c;
-        const struct xml_node *root = NULL;
+        const struct xml_node *root = nullptr;
 
         TRY(get(s, &c, l->action, buf_str(&path), d, e));
-        root = xml_root(c.answer, NULL);
-        if (xml_find(root, l->items) == NULL) {
+        root = xml_root(c.answer, nullptr);
+        if (xml_find(root, l->items) == nullptr) {
             return aws_invalid_reply(e, ERR_MALFORMED, "%s: answer has no %s", l->action, l->items);
         }
-        for (const struct xml_node *n = xml_first(xml_find(root, l->items)); n != NULL;
+        for (const struct xml_node *n = xml_first(xml_find(root, l->items)); n != nullptr;
              n = xml_next(n)) {
             int rc = dns_name_canonical(text_at(n, "Name"), found) ? 0 : -ERR_MALFORMED;
 
@@ -134,7 +134,7 @@ void
 route53_zones_done(struct route53_zones *z)
 {
     free(z->items);
-    *z = (struct route53_zones){0};
+    *z = (struct route53_zones){};
 }
 
 static bool
@@ -161,7 +161,7 @@ add_zones_query(struct buf *path, const char *name, const struct xml_node *last)
 
     add_parameter(path, "dnsname", name);
     add_parameter(path, "hostedzoneid",
-                  route53_id(text_at(last, "NextHostedZoneId"), id) ? id : NULL);
+                  route53_id(text_at(last, "NextHostedZoneId"), id) ? id : nullptr);
     add_parameter(path, "maxitems", "100"); /* the largest page that AWS sends */
 }
 
@@ -181,16 +181,17 @@ route53_get_zone(struct aws_session *s, const char *id, const char *vpc_id,
 {
     OCF_AWS_CALL struct aws_call c;
     char path[ROUTE53_PATH_MAX];
-    const struct xml_node *root = NULL;
+    const struct xml_node *root = nullptr;
 
     (void)snprintf(path, sizeof(path), "/2013-04-01/hostedzone/%s", id);
     TRY(get(s, &c, "GetHostedZone", path, d, e));
-    root = xml_root(c.answer, NULL);
+    root = xml_root(c.answer, nullptr);
     if (!read_zone(xml_find(root, "HostedZone"), ret) || strcmp(ret->id, id) != 0) {
         return aws_invalid_reply(e, ERR_MALFORMED, "GetHostedZone: the answer does not contain %s",
                                  id);
     }
-    for (const struct xml_node *n = xml_first(xml_find(root, "VPCs")); n != NULL; n = xml_next(n)) {
+    for (const struct xml_node *n = xml_first(xml_find(root, "VPCs")); n != nullptr;
+         n = xml_next(n)) {
         ret->in_vpc = ret->in_vpc || xml_is(n, "VPCId", vpc_id);
     }
     return 0;
@@ -208,7 +209,7 @@ route53_sets_done(struct route53_sets *sets)
         buf_done(&sets->items[i].after);
     }
     free(sets->items);
-    *sets = (struct route53_sets){0};
+    *sets = (struct route53_sets){};
 }
 
 /*
@@ -223,7 +224,7 @@ copy_element(struct buf *out, const struct xml_node *n, unsigned depth)
     }
     buf_addf(out, "<%s>", xml_name(n));
     buf_add_xml(out, xml_text(n, ""));
-    for (const struct xml_node *child = xml_first(n); child != NULL; child = xml_next(child)) {
+    for (const struct xml_node *child = xml_first(n); child != nullptr; child = xml_next(child)) {
         TRY(copy_element(out, child, depth + 1));
     }
     return buf_addf(out, "</%s>", xml_name(n));
@@ -237,23 +238,23 @@ read_set(const struct xml_node *n, struct route53_set *ret)
     const char *ttl = xml_text(n, "TTL");
     const struct xml_node *records = xml_find(n, "ResourceRecords");
 
-    if (type == NULL || strlen(type) >= sizeof(ret->type) ||
-        (ttl != NULL && (!parse_number(ttl, &ret->ttl_s) || ret->ttl_s > INT32_MAX))) {
+    if (type == nullptr || strlen(type) >= sizeof(ret->type) ||
+        (ttl != nullptr && (!parse_number(ttl, &ret->ttl_s) || ret->ttl_s > INT32_MAX))) {
         return -ERR_MALFORMED;
     }
     memcpy(ret->type, type, strlen(type) + 1);
-    ret->set_identifier = identifier == NULL ? NULL : must_have(strdup(identifier));
+    ret->set_identifier = identifier == nullptr ? nullptr : must_have(strdup(identifier));
     ret->has_values =
-        ttl != NULL && records != NULL && xml_find(n, "TrafficPolicyInstanceId") == NULL;
-    for (const struct xml_node *r = xml_first(records); r != NULL && ret->values.n < ADDR_LIST_MAX;
-         r = xml_next(r)) {
+        ttl != nullptr && records != nullptr && xml_find(n, "TrafficPolicyInstanceId") == nullptr;
+    for (const struct xml_node *r = xml_first(records);
+         r != nullptr && ret->values.n < ADDR_LIST_MAX; r = xml_next(r)) {
         struct addr *value = &ret->values.items[ret->values.n++];
 
         if (!addr_parse(text_at(r, "Value"), value)) {
-            *value = (struct addr){0};
+            *value = (struct addr){};
         }
     }
-    for (const struct xml_node *child = xml_first(n); child != NULL; child = xml_next(child)) {
+    for (const struct xml_node *child = xml_first(n); child != nullptr; child = xml_next(child)) {
         const char *name = xml_name(child);
         bool is_data = strcmp(name, "TTL") == 0 || strcmp(name, "ResourceRecords") == 0;
         struct buf *other = ret->data.len == 0 ? &ret->before : &ret->after;
@@ -307,7 +308,7 @@ add_new_set(struct buf *out, const char *action, const char *name,
             const struct route53_change *change)
 {
     buf_addf(out, CHANGE_BEGIN, action);
-    if (change->old != NULL) {
+    if (change->old != nullptr) {
         buf_adds(out, buf_str(&change->old->before));
     } else {
         buf_addf(out, "<Name>%s</Name><Type>%s</Type>", name, change->type);
@@ -318,7 +319,7 @@ add_new_set(struct buf *out, const char *action, const char *name,
                  ADDR_TEXT(&change->values[i]));
     }
     buf_addf(out, "</ResourceRecords>%s" CHANGE_END,
-             change->old == NULL ? "" : buf_str(&change->old->after));
+             change->old == nullptr ? "" : buf_str(&change->old->after));
 }
 
 struct route53_change
@@ -346,7 +347,7 @@ route53_change_call(struct route53_batch *batch, struct aws_call *ret)
     buf_adds(out, "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<ChangeResourceRecordSetsRequest "
                   "xmlns=\"https://route53.amazonaws.com/doc/2013-04-01/\"><ChangeBatch><Changes>");
     for (const struct route53_change *c = batch->changes; c < &batch->changes[batch->n]; c++) {
-        if (c->old != NULL) {
+        if (c->old != nullptr) {
             buf_addf(out, CHANGE_BEGIN "%s%s%s" CHANGE_END, "DELETE", buf_str(&c->old->before),
                      buf_str(&c->old->data), buf_str(&c->old->after));
         } else if (c->is_trial) {
@@ -362,7 +363,7 @@ route53_change_call(struct route53_batch *batch, struct aws_call *ret)
 static int
 read_change_info(const struct aws_call *c, struct route53_change_info *ret, struct err *e)
 {
-    const struct xml_node *info = xml_find(xml_root(c->answer, NULL), "ChangeInfo");
+    const struct xml_node *info = xml_find(xml_root(c->answer, nullptr), "ChangeInfo");
 
     if (!route53_id(text_at(info, "Id"), ret->id)) {
         /* If the call was a write, Route 53 may have made the change anyway. */
@@ -376,7 +377,7 @@ read_change_info(const struct aws_call *c, struct route53_change_info *ret, stru
 void
 route53_change_settle(struct aws_call *c, struct route53_change_info *ret)
 {
-    if (c->error.code == 0 && c->answer != NULL) {
+    if (c->error.code == 0 && c->answer != nullptr) {
         (void)read_change_info(c, ret, &c->error);
     }
 }

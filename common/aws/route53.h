@@ -15,8 +15,8 @@
  * is ten calls per second for the whole AWS account.
  */
 
-#define ROUTE53_ID_MAX   33 /* buffer size for the id of a zone or a change */
-#define ROUTE53_PATH_MAX 80 /* buffer size for a request path that contains an id */
+constexpr int ROUTE53_ID_MAX = 33;   /* buffer size for the id of a zone or a change */
+constexpr int ROUTE53_PATH_MAX = 80; /* buffer size for a request path that contains an id */
 
 /*!
  * \brief Copy the id of a zone or a change, without a leading "/hostedzone/" or "/change/"

@@ -19,22 +19,22 @@
 #include <stdio.h>
 #include <sys/file.h>
 
-#define FILE_NAME  "pace-route53"
-#define PER_SECOND 3
-#define SLOT_MS    ((MS_PER_S + PER_SECOND - 1) / PER_SECOND)
+#define FILE_NAME "pace-route53"
+constexpr int PER_SECOND = 3;
+#define SLOT_MS ((MS_PER_S + PER_SECOND - 1) / PER_SECOND)
 
 /*
  * How many times to try locking the file, and how long to pause between attempts. The lock is held
  * only for microseconds, unless the process that holds it gets suspended.
  */
-#define LOCK_TRIES    100
-#define LOCK_PAUSE_MS 5
+constexpr int LOCK_TRIES = 100;
+constexpr int LOCK_PAUSE_MS = 5;
 /*
  * If the time stored in the file is more than this far in the future, it is ignored. Such a file is
  * damaged or was written before the last boot.
  */
-#define FUTURE_MAX_MS 3600000
-#define NUMBER_LEN    20 /* digits of the number in the file, with leading zeros */
+constexpr int FUTURE_MAX_MS = 3600000;
+constexpr int NUMBER_LEN = 20; /* digits of the number in the file, with leading zeros */
 
 static bool
 lock(int fd, struct deadline d)
@@ -89,7 +89,7 @@ reserve(const struct cache *cache, struct deadline d)
 int
 route53_rate_wait(const struct cache *cache, struct deadline d, struct err *e)
 {
-    uint64_t wait_ms = cache == NULL || cache->dir_fd < 0 ? 0 : reserve(cache, d);
+    uint64_t wait_ms = cache == nullptr || cache->dir_fd < 0 ? 0 : reserve(cache, d);
     int rc = wait_ms == 0 ? 0 : deadline_sleep(d, wait_ms);
 
     if (rc < 0) {

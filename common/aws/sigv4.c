@@ -11,19 +11,19 @@
 
 #include <time.h>
 
-#define ALGORITHM      "AWS4-HMAC-SHA256"
-#define TERMINATOR     "aws4_request"
-#define DAY_LEN        (sizeof("20261231") - 1)
-#define SECRET_KEY_MAX 1024
+#define ALGORITHM  "AWS4-HMAC-SHA256"
+#define TERMINATOR "aws4_request"
+#define DAY_LEN    (sizeof("20261231") - 1)
+constexpr int SECRET_KEY_MAX = 1024;
 
 int
 aws_credentials_set(struct aws_credentials *c, const char *key_id, const char *secret,
                     const char *token)
 {
-    const char *const texts[] = {key_id, secret, token == NULL ? "" : token};
+    const char *const texts[] = {key_id, secret, token == nullptr ? "" : token};
     struct buf *const places[] = {&c->access_key_id, &c->secret_access_key, &c->session_token};
 
-    if (key_id == NULL || *key_id == '\0' || secret == NULL || *secret == '\0') {
+    if (key_id == nullptr || *key_id == '\0' || secret == nullptr || *secret == '\0') {
         return -ERR_MALFORMED;
     }
     for (size_t i = 0; i < ARRAY_LEN(texts); i++) {
@@ -62,7 +62,7 @@ check_request(const struct sigv4_request *r, const struct aws_credentials *c)
         return -ERR_CREDENTIALS;
     }
     for (size_t i = 0; i < ARRAY_LEN(parts); i++) {
-        if (parts[i] != NULL && !text_is_printable(parts[i])) {
+        if (parts[i] != nullptr && !text_is_printable(parts[i])) {
             return -ERR_BUG;
         }
     }
@@ -90,7 +90,7 @@ digest_request(const struct sigv4_request *r, const char *amz_date, const char *
         }
     }
     BUF_CAT(&text, "\n", *query == '?' ? query + 1 : "", "\n");
-    if (r->content_type != NULL) {
+    if (r->content_type != nullptr) {
         BUF_CAT(&text, "content-type:", r->content_type, "\n");
     }
     BUF_CAT(&text, "host:", r->host, "\nx-amz-date:", amz_date, "\n");
@@ -134,17 +134,17 @@ sigv4_sign(const struct sigv4_request *r, const struct aws_credentials *c,
     OCF_BUF struct buf scope = BUF_INIT(SIGV4_TEXT_MAX);
     OCF_BUF struct buf to_sign = BUF_INIT(SIGV4_TEXT_MAX);
     time_t time_s = (time_t)r->time_s;
-    struct tm tm = {0};
+    struct tm tm = {};
     char digest[SHA256_HEX_SIZE];
     char signature[SHA256_HEX_SIZE];
 
     TRY(check_request(r, c));
     /* strftime() fails for a year after 9999, because the date is then too long. */
-    if (gmtime_r(&time_s, &tm) == NULL ||
+    if (gmtime_r(&time_s, &tm) == nullptr ||
         strftime(ret_date, SIGV4_DATE_SIZE, "%Y%m%dT%H%M%SZ", &tm) != SIGV4_DATE_SIZE - 1) {
         return -ERR_BUG;
     }
-    BUF_CAT(&signed_headers, r->content_type != NULL ? "content-type;" : "", "host;x-amz-date",
+    BUF_CAT(&signed_headers, r->content_type != nullptr ? "content-type;" : "", "host;x-amz-date",
             c->session_token.len > 0 ? ";x-amz-security-token" : "");
     TRY(digest_request(r, ret_date, buf_str(&c->session_token), buf_str(&signed_headers), digest));
     buf_add(&scope, ret_date, DAY_LEN);

@@ -11,7 +11,7 @@
  * Source: IAM User Guide, "Create a signed AWS API request".
  */
 
-#define AWS_SECRET_MAX 16384
+constexpr int AWS_SECRET_MAX = 16384;
 
 /*
  * AWS credentials. A zeroed struct means that there are no credentials. The buffers hold secrets
@@ -61,7 +61,7 @@ struct sigv4_request {
 
 #define SIGV4_DATE_SIZE sizeof("20261231T235959Z")
 /* Maximum size of a canonical request. The longest part is the session token, at a few KiB. */
-#define SIGV4_TEXT_MAX 65536
+constexpr int SIGV4_TEXT_MAX = 65536;
 
 /*!
  * \brief Sign a request. A session token is signed as the header X-Amz-Security-Token

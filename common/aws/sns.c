@@ -9,7 +9,7 @@
 #include <stdio.h>
 
 /* "Less than 100 characters". So many bytes are within the limit, however SNS counts. */
-#define SUBJECT_MAX 99
+constexpr int SUBJECT_MAX = 99;
 
 #define TOPIC_ARN                                                                                  \
     "^arn:aws[a-z-]*:sns:([a-z]+(-[a-z]+)+-[0-9]+):[0-9]{12}:[A-Za-z0-9_-]{1,256}(\\.fifo)?$"
@@ -50,7 +50,7 @@ sns_publish(struct aws_session *s, const char *topic_arn, const struct sns_messa
     aws_call_param(&c, "kind", "MessageAttributes.entry.1.Name");
     aws_call_param(&c, "String", "MessageAttributes.entry.1.Value.DataType");
     aws_call_param(&c, m->kind, "MessageAttributes.entry.1.Value.StringValue");
-    if (strstr(topic_arn, ".fifo") != NULL) {
+    if (strstr(topic_arn, ".fifo") != nullptr) {
         if (sha256_hex(m->id, strlen(m->id), digest) < 0) {
             return err_of(e, -ERR_SYSTEM);
         }
@@ -58,7 +58,7 @@ sns_publish(struct aws_session *s, const char *topic_arn, const struct sns_messa
         aws_call_param(&c, digest, "MessageDeduplicationId");
     }
     TRY(aws_call_one(s, &c, d, e));
-    if (xml_text(xml_root(c.answer, "PublishResponse"), "PublishResult/MessageId") == NULL) {
+    if (xml_text(xml_root(c.answer, "PublishResponse"), "PublishResult/MessageId") == nullptr) {
         return aws_invalid_reply(e, ERR_MALFORMED, "Publish: answer has no MessageId");
     }
     return 0;

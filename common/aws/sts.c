@@ -5,32 +5,16 @@
  */
 #include "aws/sts.h"
 
+#include "base/parse.h"
+
 #include <ctype.h>
 #include <stdio.h>
 #include <time.h>
 
-#define SESSION_NAME_MAX 64
+constexpr int SESSION_NAME_MAX = 64;
 
 static const struct aws_service service = {
     .prefix = "sts", .env_name = "STS", .version = "2011-06-15"};
-
-int64_t
-sts_parse_time(const char *text)
-{
-    struct tm tm = {0};
-    const char *end = strptime(text, "%Y-%m-%dT%H:%M:%S", &tm);
-    struct tm date = {.tm_year = tm.tm_year, .tm_mon = tm.tm_mon, .tm_mday = tm.tm_mday};
-
-    /* Detect an invalid date such as February 30, which timegm() changes to March 2. */
-    (void)timegm(&date);
-    if (end == NULL || date.tm_mday != tm.tm_mday) {
-        return 0;
-    }
-    if (*end == '.') {
-        end += 1 + strspn(end + 1, "0123456789");
-    }
-    return strcmp(end, "Z") == 0 || strcmp(end, "+00:00") == 0 ? (int64_t)timegm(&tm) : 0;
-}
 
 /*
  * Make a session name from the host name, so that CloudTrail shows which host has made a call.
@@ -42,12 +26,12 @@ default_session_name(char out[SESSION_NAME_MAX])
     const char *name = aws_getenv("AWS_ROLE_SESSION_NAME");
     char host[65] = "";
 
-    if (name != NULL) {
+    if (name != nullptr) {
         return name;
     }
     (void)gethostname(host, sizeof(host) - 1);
     for (char *p = host; *p != '\0'; p++) {
-        if (!isalnum((unsigned char)*p) && strchr("-_.", *p) == NULL) {
+        if (!isalnum((unsigned char)*p) && strchr("-_.", *p) == nullptr) {
             *p = '-';
         }
     }
@@ -60,9 +44,9 @@ read_credentials(const struct xml_node *n, struct aws_credentials *ret)
 {
     const char *token = xml_text(n, "SessionToken");
     const char *expiration = xml_text(n, "Expiration");
-    int64_t expires_s = expiration == NULL ? 0 : sts_parse_time(expiration);
+    int64_t expires_s = expiration == nullptr ? 0 : parse_utc_time(expiration);
 
-    if (token == NULL || expires_s == 0) {
+    if (token == nullptr || expires_s == 0) {
         return -ERR_MALFORMED;
     }
     TRY(aws_credentials_set(ret, xml_text(n, "AccessKeyId"), xml_text(n, "SecretAccessKey"),
@@ -76,19 +60,20 @@ sts_assume_role(const struct aws_session *s, const struct aws_credentials *base,
                 const struct sts_role *role, struct aws_credentials *ret, struct deadline d,
                 struct err *e)
 {
-    bool web = role->web_identity_token != NULL;
+    bool web = role->web_identity_token != nullptr;
     struct aws_credentials_source fixed = {.current = base};
     struct aws_session session = *s;
     OCF_AWS_CALL struct aws_call c;
     char name[SESSION_NAME_MAX];
     int rc = 0;
 
-    session.credentials = web ? NULL : &fixed;
+    session.credentials = web ? nullptr : &fixed;
     aws_call_init(&c, &service, web ? "AssumeRoleWithWebIdentity" : "AssumeRole");
     c.secret = true;
     c.body.secret = true;
     aws_call_param(&c, role->role_arn, "RoleArn");
-    aws_call_param(&c, role->session_name != NULL ? role->session_name : default_session_name(name),
+    aws_call_param(&c,
+                   role->session_name != nullptr ? role->session_name : default_session_name(name),
                    "RoleSessionName");
     aws_call_param(&c, role->external_id, "ExternalId");
     aws_call_param(&c, role->duration_s, "DurationSeconds");
@@ -98,13 +83,13 @@ sts_assume_role(const struct aws_session *s, const struct aws_credentials *base,
             const char *slash = strrchr(role->role_arn, '/');
 
             (void)err_advise(e, "check the trust policy of role %s",
-                             slash == NULL ? role->role_arn : slash + 1);
+                             slash == nullptr ? role->role_arn : slash + 1);
         }
         return err_add_detail(e, "%s", role->role_arn);
     }
     rc = read_credentials(
-        xml_find(xml_root(c.answer, NULL), web ? "AssumeRoleWithWebIdentityResult/Credentials"
-                                               : "AssumeRoleResult/Credentials"),
+        xml_find(xml_root(c.answer, nullptr), web ? "AssumeRoleWithWebIdentityResult/Credentials"
+                                                  : "AssumeRoleResult/Credentials"),
         ret);
     if (rc < 0) {
         return aws_invalid_reply(e, (enum err_code) - rc, "%s: answer has no usable credentials",

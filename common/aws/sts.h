@@ -38,11 +38,4 @@ int sts_assume_role(const struct aws_session *s, const struct aws_credentials *b
                     const struct sts_role *role, struct aws_credentials *ret, struct deadline d,
                     struct err *e) OCF_MUST_CHECK;
 
-/*!
- * \brief Parse a time such as "2026-11-21T12:00:00Z"; fractions of a second are ignored
- *
- * \return seconds since 1970; 0 when \p text is not valid
- */
-int64_t sts_parse_time(const char *text);
-
 #endif

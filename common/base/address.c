@@ -44,11 +44,11 @@ addr_parse_cidr(const char *text, struct addr *ret)
 {
     char host[INET6_ADDRSTRLEN] = "";
     const char *slash = strchr(text, '/');
-    struct addr a = {0};
+    struct addr a = {};
     struct addr network;
     uint64_t prefix_len = 0;
 
-    if (slash == NULL || (size_t)(slash - text) >= sizeof(host)) {
+    if (slash == nullptr || (size_t)(slash - text) >= sizeof(host)) {
         return false;
     }
     memcpy(host, text, (size_t)(slash - text));
@@ -101,13 +101,13 @@ addr_unreachable(const struct addr *a)
             return special[i].why;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 const char *
 addr_text(const struct addr *a, char out[ADDR_TEXT_MAX])
 {
-    if (inet_ntop(a->family, a->ip.bytes, out, ADDR_TEXT_MAX) == NULL) {
+    if (inet_ntop(a->family, a->ip.bytes, out, ADDR_TEXT_MAX) == nullptr) {
         out[0] = '\0';
     }
     return out;

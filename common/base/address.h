@@ -18,7 +18,7 @@ struct addr {
     uint8_t prefix_len;
 };
 
-#define ADDR_LIST_MAX 128 /* enough for an ENI: 50 IPv4 and 50 IPv6 addresses */
+constexpr int ADDR_LIST_MAX = 128; /* enough for an ENI: 50 IPv4 and 50 IPv6 addresses */
 
 struct addr_list {
     struct addr items[ADDR_LIST_MAX];

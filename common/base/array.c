@@ -14,7 +14,7 @@ int
 array_add(void *array, size_t *n, size_t max, const void *item, size_t size)
 {
     items_ptr *place = array;
-    char *items = NULL;
+    char *items = nullptr;
 
     if (*n >= max) {
         return -ERR_TOO_BIG;

@@ -24,7 +24,7 @@ int array_add(void *array, size_t *n, size_t max, const void *item, size_t size)
 /* Type-checked array_add(). Example: ARRAY_ADD(&all->items, &all->n, MAX, &item). */
 #define ARRAY_ADD(array, n, max, item)                                                             \
     ({                                                                                             \
-        const __typeof__(**(array)) *array_item_ = (item);                                         \
+        const typeof(**(array)) *array_item_ = (item);                                             \
         array_add((array), (n), (max), array_item_, sizeof(*array_item_));                         \
     })
 

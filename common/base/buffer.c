@@ -12,12 +12,12 @@
 #include <stdio.h>
 #include <sys/param.h>
 
-#define FIRST_SIZE 64
+constexpr int FIRST_SIZE = 64;
 
 static void
 free_data(const struct buf *b)
 {
-    if (b->data != NULL && b->secret) {
+    if (b->data != nullptr && b->secret) {
         explicit_bzero(b->data, b->cap);
     }
     free(b->data);
@@ -31,7 +31,7 @@ static int
 reserve(struct buf *b, size_t extra)
 {
     size_t cap = 0;
-    char *data = NULL;
+    char *data = nullptr;
 
     assert(b->max > 0 && b->max < SIZE_MAX / 2);
     if (b->overflowed || extra > b->max - b->len) {
@@ -69,7 +69,7 @@ buf_adds(struct buf *b, const char *s)
 int
 buf_cat(struct buf *b, const char *const *strings)
 {
-    for (; *strings != NULL; strings++) {
+    for (; *strings != nullptr; strings++) {
         buf_adds(b, *strings);
     }
     return b->overflowed ? -ERR_TOO_BIG : 0;
@@ -82,7 +82,7 @@ buf_addf(struct buf *b, const char *format, ...)
     int need = 0;
 
     va_start(args, format);
-    need = vsnprintf(NULL, 0, format, args);
+    need = vsnprintf(nullptr, 0, format, args);
     va_end(args);
     /* If vsnprintf() has failed with -1, the cast gives SIZE_MAX, which reserve() refuses. */
     TRY(reserve(b, (size_t)need));
@@ -116,7 +116,7 @@ buf_add_uri(struct buf *b, const char *s, const char *keep)
         unsigned char c = (unsigned char)*s;
         char out[3] = {'%', hex[c >> 4], hex[c & 15]};
         bool plain =
-            (c < 0x80 && isalnum(c)) || strchr("-._~", c) != NULL || strchr(keep, c) != NULL;
+            (c < 0x80 && isalnum(c)) || strchr("-._~", c) != nullptr || strchr(keep, c) != nullptr;
 
         buf_add(b, plain ? s : out, plain ? 1 : sizeof(out));
     }
@@ -130,7 +130,7 @@ buf_add_xml(struct buf *b, const char *s)
     static const char special[] = "&<>\"\r";
     static const char *const entities[] = {"&amp;", "&lt;", "&gt;", "&quot;", "&#13;"};
 
-    for (const char *at = strpbrk(s, special); at != NULL; at = strpbrk(s, special)) {
+    for (const char *at = strpbrk(s, special); at != nullptr; at = strpbrk(s, special)) {
         buf_add(b, s, (size_t)(at - s));
         buf_adds(b, entities[strchr(special, *at) - special]);
         s = at + 1;
@@ -141,7 +141,7 @@ buf_add_xml(struct buf *b, const char *s)
 const char *
 buf_str(const struct buf *b)
 {
-    return b->data == NULL ? "" : b->data;
+    return b->data == nullptr ? "" : b->data;
 }
 
 void

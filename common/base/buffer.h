@@ -38,7 +38,7 @@ int buf_adds(struct buf *b, const char *s);
 int buf_cat(struct buf *b, const char *const *strings);
 
 /* Append several strings. Unlike buf_addf(), this macro leaves no copy of a secret in memory. */
-#define BUF_CAT(b, ...) buf_cat((b), (const char *const[]){__VA_ARGS__, NULL})
+#define BUF_CAT(b, ...) buf_cat((b), (const char *const[]){__VA_ARGS__, nullptr})
 
 /*!
  * \brief Append formatted text. Returns the same as buf_add()

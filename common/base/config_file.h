@@ -6,7 +6,7 @@
 
 /* Read the configuration files of other programs, which have one setting in each line. */
 
-#define CONFIG_FILES_MAX (1024 * 1024)
+constexpr int CONFIG_FILES_MAX = 1024 * 1024;
 
 /*!
  * \brief Append all files below \p dir that match a pattern of the shell, sorted by name

@@ -13,20 +13,18 @@
 #include <time.h>
 
 static uint64_t
-system_mono_ms(void *arg)
+system_mono_ms(void *)
 {
     struct timespec ts;
 
-    (void)arg;
     (void)clock_gettime(CLOCK_BOOTTIME, &ts);
     return (uint64_t)ts.tv_sec * MS_PER_S + (uint64_t)ts.tv_nsec / 1000000;
 }
 
 static int64_t
-system_wall_s(void *arg)
+system_wall_s(void *)
 {
-    (void)arg;
-    return (int64_t)time(NULL);
+    return (int64_t)time(nullptr);
 }
 
 static int

@@ -39,7 +39,7 @@ err_set(struct err *e, enum err_code code, const char *format, ...)
     struct err fresh = {.code = -(int)code};
     va_list args;
 
-    if (e != NULL) {
+    if (e != nullptr) {
         va_start(args, format);
         text_format_line(fresh.text, sizeof(fresh.text), format, args);
         va_end(args);
@@ -85,7 +85,7 @@ err_prefix(struct err *e, const char *format, ...)
     char text[2 * ERR_TEXT_MAX + 2];
     va_list args;
 
-    if (e == NULL) {
+    if (e == nullptr) {
         return -ERR_BUG;
     }
     va_start(args, format);

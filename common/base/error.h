@@ -87,9 +87,9 @@ enum err_code { ERR_NONE = 0, ERR_LIST(ERR_ENUM_ROW) ERR_CODE_END };
         }                                                                                          \
     } while (0)
 
-#define ERR_TEXT_MAX   512
-#define ERR_ADVICE_MAX 768 /* enough for a command that contains a DNS name twice */
-#define ERR_DETAIL_MAX 320
+constexpr int ERR_TEXT_MAX = 512;
+constexpr int ERR_ADVICE_MAX = 768; /* enough for a command that contains a DNS name twice */
+constexpr int ERR_DETAIL_MAX = 320;
 
 /* Details of an error. A string is empty if its value is not known. */
 struct err {

@@ -6,9 +6,9 @@
 
 /* Lines of words. Several files in the node's state directory have this format. */
 
-#define FIELD_MAX     96  /* maximum size of a word in bytes, including the NUL */
-#define FIELDS_MAX    5   /* maximum number of words in a line */
-#define FIELD_NOTHING "-" /* placeholder for an empty word */
+constexpr int FIELD_MAX = 96; /* maximum size of a word in bytes, including the NUL */
+constexpr int FIELDS_MAX = 5; /* maximum number of words in a line */
+#define FIELD_NOTHING "-"     /* placeholder for an empty word */
 
 /*!
  * \brief Read the next line: words with one space between them, and a newline at the end

@@ -5,7 +5,7 @@
 #include <json-c/json.h>
 #include <limits.h>
 
-#define DEPTH_MAX 8
+constexpr int DEPTH_MAX = 8;
 
 /*
  * Check that a text is ASCII, as all JSON from AWS is. json-c cannot be relied on for this check,
@@ -28,8 +28,8 @@ json_parse(const char *text, size_t len, enum json_shape shape, struct json_obje
 {
     enum json_type type = shape == JSON_ARRAY ? json_type_array : json_type_object;
     const char *what = json_type_to_name(type);
-    struct json_tokener *tokener = NULL;
-    struct json_object *object = NULL;
+    struct json_tokener *tokener = nullptr;
+    struct json_object *object = nullptr;
     bool complete = false;
 
     if (len == 0 || len > INT_MAX) {
@@ -59,7 +59,7 @@ json_string(const struct json_object *j, const char *key)
 {
     struct json_object *value = json_object_object_get(j, key);
 
-    return json_object_is_type(value, json_type_string) ? json_object_get_string(value) : NULL;
+    return json_object_is_type(value, json_type_string) ? json_object_get_string(value) : nullptr;
 }
 
 void

@@ -15,7 +15,7 @@ json_add_quoted(struct buf *b, const char *text)
 void
 json_separate(struct buf *b)
 {
-    buf_adds(b, b->len == 0 || strchr("{[", b->data[b->len - 1]) != NULL ? "" : ", ");
+    buf_adds(b, b->len == 0 || strchr("{[", b->data[b->len - 1]) != nullptr ? "" : ", ");
 }
 
 void
@@ -40,7 +40,7 @@ json_add_text(struct buf *b, const char *key, const char *text)
 void
 json_begin(struct buf *b, const char *key, const char *bracket)
 {
-    if (key == NULL) {
+    if (key == nullptr) {
         json_separate(b);
     } else {
         json_add_key(b, key);

@@ -10,7 +10,7 @@
 #include <stdio.h>
 
 #define STATE_LISTEN "0A"
-#define WORD_DIGITS  8
+constexpr int WORD_DIGITS = 8;
 
 /* Parse `n` digits, which sscanf() has limited to those of upper-case hexadecimal numbers. */
 static uint32_t
@@ -29,7 +29,7 @@ static struct addr
 address_of(const char *digits)
 {
     struct addr a = {.family = AF_INET6, .prefix_len = 128};
-    uint32_t words[4] = {0};
+    uint32_t words[4] = {};
     size_t n = strlen(digits) / WORD_DIGITS;
 
     for (size_t i = 0; i < n; i++) {
@@ -37,7 +37,7 @@ address_of(const char *digits)
     }
     memcpy(a.ip.bytes, words, sizeof(words));
     if (n == 1 || IN6_IS_ADDR_V4MAPPED(&a.ip.v6)) {
-        a = (struct addr){.family = AF_INET, .ip.bytes = {0}, .prefix_len = 32};
+        a = (struct addr){.family = AF_INET, .ip.bytes = {}, .prefix_len = 32};
         memcpy(a.ip.bytes, &words[n == 1 ? 0 : 3], sizeof(words[0]));
     }
     return a;
@@ -47,11 +47,11 @@ static int
 read_table(const char *path, struct listeners *ret, struct err *e)
 {
     FILE *table = fopen(path, "re");
-    int error = table == NULL && errno != ENOENT ? errno : 0; /* IPv6 may be turned off */
+    int error = table == nullptr && errno != ENOENT ? errno : 0; /* IPv6 may be turned off */
     char line[256];
 
-    while (table != NULL && fgets(line, sizeof(line), table) != NULL) {
-        struct listener l = {0};
+    while (table != nullptr && fgets(line, sizeof(line), table) != nullptr) {
+        struct listener l = {};
         char address[33];
         char port[5];
         char state[3];
@@ -74,7 +74,7 @@ read_table(const char *path, struct listeners *ret, struct err *e)
             ARRAY_PUSH(&ret->items, &ret->n, &l);
         }
     }
-    if (table != NULL) {
+    if (table != nullptr) {
         error = ferror(table) != 0 ? EIO : 0;
         (void)fclose(table);
     }
@@ -93,7 +93,7 @@ void
 listeners_done(struct listeners *l)
 {
     free(l->items);
-    *l = (struct listeners){0};
+    *l = (struct listeners){};
 }
 
 bool
@@ -106,15 +106,15 @@ bool
 listeners_are_held_by(const struct listeners *l, uint64_t pid)
 {
     char path[32];
-    DIR *fds = NULL;
+    DIR *fds = nullptr;
     bool is_held = false;
 
     (void)snprintf(path, sizeof(path), "/proc/%llu/fd", (unsigned long long)pid);
-    fds = l->n == 0 ? NULL : opendir(path);
-    if (fds == NULL) {
+    fds = l->n == 0 ? nullptr : opendir(path);
+    if (fds == nullptr) {
         return false;
     }
-    for (const struct dirent *fd = NULL; !is_held && (fd = readdir(fds)) != NULL;) {
+    for (const struct dirent *fd = nullptr; !is_held && (fd = readdir(fds)) != nullptr;) {
         char target[32] = "";
         char number[21];
         uint64_t inode = 0;

@@ -12,7 +12,7 @@ struct listener {
     uint32_t backlog; /* the number of connections that wait to be accepted */
 };
 
-#define LISTENERS_ANY_PORT 0
+constexpr int LISTENERS_ANY_PORT = 0;
 
 /* The listening TCP sockets of one port, or of all. */
 struct listeners {

@@ -12,7 +12,7 @@
 #include <stdio.h>
 #include <time.h>
 
-#define HELD_MAX 65536
+constexpr int HELD_MAX = 65536;
 
 static char name[128];
 static bool is_held;
@@ -30,7 +30,7 @@ open_file(void)
 {
     const char *path = getenv("PCMK_logfile");
 
-    if (path == NULL || strcasecmp(path, "none") == 0) {
+    if (path == nullptr || strcasecmp(path, "none") == 0) {
         return -1;
     }
     /* Never create the file, or root would own it and Pacemaker's daemons could not write to it. */
@@ -44,7 +44,7 @@ is_shown(int priority)
     const char *debug = getenv("PCMK_debug");
     bool shown = priority < LOG_DEBUG;
 
-    for (size_t i = 0; i < ARRAY_LEN(yes) && debug != NULL; i++) {
+    for (size_t i = 0; i < ARRAY_LEN(yes) && debug != nullptr; i++) {
         shown = shown || strcasecmp(debug, yes[i]) == 0;
     }
     return shown;
@@ -59,7 +59,7 @@ log_write(int priority, const char *function, const char *format, ...)
     char line[1536];
     char host[65] = "";
     char when[32];
-    struct timespec now = {0};
+    struct timespec now = {};
     struct tm local;
     va_list args;
     int n = 0;

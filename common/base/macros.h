@@ -2,7 +2,6 @@
 #ifndef OCF_AWS_MACROS_H
 #define OCF_AWS_MACROS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdlib.h>
@@ -18,16 +17,16 @@
 
 #define ARRAY_LEN(a) (sizeof(a) / sizeof((a)[0]))
 
-#define MS_PER_S 1000ULL
-#define HOUR_MS  (3600 * MS_PER_S)
-#define DAY_MS   (24 * HOUR_MS)
+constexpr unsigned long long MS_PER_S = 1000;
+constexpr unsigned long long HOUR_MS = 3600 * MS_PER_S;
+constexpr unsigned long long DAY_MS = 24 * HOUR_MS;
 
 /* Take ownership of a pointer: return the value of `p`, and set `p` to NULL. */
 #define OCF_STEAL(p)                                                                               \
     ({                                                                                             \
-        __typeof__(p) *ocf_steal_from_ = &(p);                                                     \
-        __typeof__(p) ocf_steal_value_ = *ocf_steal_from_;                                         \
-        *ocf_steal_from_ = NULL;                                                                   \
+        typeof(p) *ocf_steal_from_ = &(p);                                                         \
+        typeof(p) ocf_steal_value_ = *ocf_steal_from_;                                             \
+        *ocf_steal_from_ = nullptr;                                                                \
         ocf_steal_value_;                                                                          \
     })
 

@@ -27,7 +27,7 @@ no_memory(void)
 void *
 must_have(void *allocated)
 {
-    if (allocated == NULL) {
+    if (allocated == nullptr) {
         no_memory();
     }
     return allocated;

@@ -14,7 +14,7 @@
 void no_memory_exits_with(int exit_code);
 
 /*! \brief End the program with the exit reason "out of memory". */
-_Noreturn void no_memory(void);
+[[noreturn]] void no_memory(void);
 
 /*! \brief Return \p allocated, the result of an allocation; call no_memory() if it is NULL. */
 void *must_have(void *allocated) __attribute__((returns_nonnull));

@@ -38,7 +38,7 @@ message_advice(const struct err *e)
     if (e->code == -ERR_DENIED && needs_any_resource(e->action)) {
         return "allow it for Resource \"*\"";
     }
-    return by_code[-e->code] == NULL ? "" : by_code[-e->code];
+    return by_code[-e->code] == nullptr ? "" : by_code[-e->code];
 }
 
 /*
@@ -62,9 +62,9 @@ drop_cut_details(char *what, size_t room)
     }
 }
 
-#define ID_MAX         40 /* maximum length of an AWS id in a message */
-#define VALUE_KEPT_MIN 16 /* an abbreviated value keeps at least so many characters */
-#define CUT_MARK       "..."
+constexpr int ID_MAX = 40;         /* maximum length of an AWS id in a message */
+constexpr int VALUE_KEPT_MIN = 16; /* an abbreviated value keeps at least so many characters */
+#define CUT_MARK "..."
 
 /*
  * Return the length of the whole words that fit into `room`. A truncated AWS id could be mistaken
@@ -81,7 +81,7 @@ whole_words(const char *text, size_t room)
     if (text[len] != ' ') {
         return room;
     }
-    while (len > 0 && strchr(" :,;(", text[len - 1]) != NULL) {
+    while (len > 0 && strchr(" :,;(", text[len - 1]) != nullptr) {
         len--;
     }
     return len;
@@ -121,13 +121,13 @@ static void
 abbreviate_value(char *text, size_t room)
 {
     char *value = strstr(text, "=\"");
-    const char *end = value == NULL ? NULL : strstr(value + 2, "\": ");
+    const char *end = value == nullptr ? nullptr : strstr(value + 2, "\": ");
     size_t len = strlen(text);
     size_t cut = 0;
     size_t value_len = 0;
     size_t excess = 0;
 
-    if (end == NULL || len <= room) {
+    if (end == nullptr || len <= room) {
         return;
     }
     value += 2;
@@ -202,7 +202,7 @@ message_shorten(const char *what, const char *advice, char *out, size_t size)
 {
     char text[MESSAGE_MAX];
     char steps[ERR_ADVICE_MAX];
-    char *second = NULL;
+    char *second = nullptr;
 
     if (strlen(message_join(what, advice, text, sizeof(text))) < size) {
         (void)message_join(what, advice, out, size);
@@ -215,7 +215,7 @@ message_shorten(const char *what, const char *advice, char *out, size_t size)
     (void)snprintf(steps, sizeof(steps), "%s", advice);
     drop_cut_details(text, room_beside(steps, size));
     second = strstr(steps, ", then ");
-    if (second != NULL && strlen(text) > room_beside(steps, size)) {
+    if (second != nullptr && strlen(text) > room_beside(steps, size)) {
         *second = '\0'; /* the cause matters more than the second step of the remedy */
     }
     if (strlen(text) > room_beside(steps, size) && room_beside(steps, size) < size / 2) {
@@ -240,8 +240,9 @@ message_cause(const char *prefix, const struct err *e, char *out, size_t size)
     bool is_denial = err_class(e->code) == ERR_CLASS_DENIED && e->action[0] != '\0';
     size_t len = 0;
 
-    (void)snprintf(out, size, "%s%s%s%s", prefix == NULL ? "" : prefix, prefix == NULL ? "" : ": ",
-                   is_denial ? "IAM denies " : "", is_denial ? e->action : e->text);
+    (void)snprintf(out, size, "%s%s%s%s", prefix == nullptr ? "" : prefix,
+                   prefix == nullptr ? "" : ": ", is_denial ? "IAM denies " : "",
+                   is_denial ? e->action : e->text);
     len = strlen(out);
     if (len > 0 && out[len - 1] == '.') {
         out[len - 1] = '\0';

@@ -13,8 +13,8 @@ bool message_has_command(const struct err *e);
 /*! \brief Write "PREFIX: CAUSE" without the advice. \p prefix may be NULL. */
 void message_cause(const char *prefix, const struct err *e, char *out, size_t size);
 
-#define EXIT_REASON_MAX 128  /* longest exit reason that Pacemaker keeps, in characters */
-#define MESSAGE_MAX     1024 /* buffer size for a full-length message */
+constexpr int EXIT_REASON_MAX = 128; /* longest exit reason that Pacemaker keeps, in characters */
+constexpr int MESSAGE_MAX = 1024;    /* buffer size for a full-length message */
 
 /*! \brief Write "what; advice" to \p out, or "what: aws ..." for a command. Returns \p out. */
 const char *message_join(const char *what, const char *advice, char *out, size_t size);

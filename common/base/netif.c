@@ -10,11 +10,11 @@
 #include <errno.h>
 #include <stdio.h>
 
-#define LINKS_PER_MAC_MAX 64
-#define NAMES_MAX         160 /* maximum length of the interface names in an error message */
-#define REMOVALS_MAX      64
-#define MAC_LEN           6
-#define LIFETIME_FOREVER  UINT32_MAX
+constexpr int LINKS_PER_MAC_MAX = 64;
+constexpr int NAMES_MAX = 160; /* maximum length of the interface names in an error message */
+constexpr int REMOVALS_MAX = 64;
+constexpr int MAC_LEN = 6;
+#define LIFETIME_FOREVER UINT32_MAX
 
 /* Links -------------------------------------------------------------------------------------- */
 
@@ -33,18 +33,19 @@ read_link(struct netlink *n, int index)
                              .lower = netlink_index(n, IFLA_LINK),
                              .master = netlink_index(n, IFLA_MASTER)};
 
-    if (name == NULL || snprintf(l.link.name, IFNAMSIZ, "%s", mnl_attr_get_str(name)) >= IFNAMSIZ) {
+    if (name == nullptr ||
+        snprintf(l.link.name, IFNAMSIZ, "%s", mnl_attr_get_str(name)) >= IFNAMSIZ) {
         n->malformed = true;
     }
     /* Only Ethernet links have a hardware address of 6 bytes. */
-    if (mac != NULL && mnl_attr_get_payload_len(mac) == MAC_LEN) {
+    if (mac != nullptr && mnl_attr_get_payload_len(mac) == MAC_LEN) {
         const uint8_t *b = mnl_attr_get_payload(mac);
 
         (void)snprintf(l.link.mac, NETIF_MAC_LEN, "%02x:%02x:%02x:%02x:%02x:%02x", b[0], b[1], b[2],
                        b[3], b[4], b[5]);
     }
     /* Ignore IFLA_LINK if it names the link itself, or a link in another network namespace. */
-    if (l.lower == index || netlink_attr(n, IFLA_LINK_NETNSID, MNL_TYPE_BINARY) != NULL) {
+    if (l.lower == index || netlink_attr(n, IFLA_LINK_NETNSID, MNL_TYPE_BINARY) != nullptr) {
         l.lower = 0;
     }
     return l;
@@ -58,11 +59,11 @@ static bool
 has_name(struct netlink *n, const char *first_name, const char *wanted, struct buf *all)
 {
     const struct nlattr *others = netlink_attr(n, IFLA_PROP_LIST, MNL_TYPE_NESTED);
-    const struct nlattr *name = NULL;
+    const struct nlattr *name = nullptr;
     bool found = strcmp(first_name, wanted) == 0;
 
     buf_addf(all, "%s%s", all->len > 0 ? ", " : "", first_name);
-    if (others == NULL) {
+    if (others == nullptr) {
         return found;
     }
     mnl_attr_for_each_nested(name, others)
@@ -83,7 +84,7 @@ has_name(struct netlink *n, const char *first_name, const char *wanted, struct b
 static const struct netif_link *
 lowest(const struct stacked_link *links, size_t n)
 {
-    const struct netif_link *best = NULL;
+    const struct netif_link *best = nullptr;
 
     for (const struct stacked_link *a = links; a < links + n; a++) {
         bool on_top = false;
@@ -91,7 +92,7 @@ lowest(const struct stacked_link *links, size_t n)
         for (const struct stacked_link *b = links; b < links + n; b++) {
             on_top = on_top || a->lower == b->link.index || b->master == a->link.index;
         }
-        if (!on_top && (best == NULL || a->link.index < best->index)) {
+        if (!on_top && (best == nullptr || a->link.index < best->index)) {
             best = &a->link;
         }
     }
@@ -106,12 +107,12 @@ find_link(const char *wanted, bool by_name, struct netif_link *ret, struct err *
     OCF_BUF struct buf names = BUF_INIT(NAMES_MAX);
     OCF_NETLINK struct netlink n;
     const struct ifinfomsg *info = &(struct ifinfomsg){.ifi_family = AF_UNSPEC};
-    const struct netif_link *found = NULL;
+    const struct netif_link *found = nullptr;
     int error = 0;
 
     netlink_init(&n, RTM_GETLINK, NLM_F_DUMP, info, sizeof(*info));
     error = netlink_send(&n);
-    while (error == 0 && (info = netlink_next(&n)) != NULL) {
+    while (error == 0 && (info = netlink_next(&n)) != nullptr) {
         struct stacked_link l = read_link(&n, info->ifi_index);
         bool is_named = has_name(&n, l.link.name, wanted, &names);
         bool is_match = by_name ? is_named : strcasecmp(l.link.mac, wanted) == 0;
@@ -128,7 +129,7 @@ find_link(const char *wanted, bool by_name, struct netif_link *ret, struct err *
         return err_set(e, ERR_SYSTEM, "cannot list the network interfaces: %s", strerror(error));
     }
     found = lowest(matches, n_matches);
-    if (found == NULL) {
+    if (found == nullptr) {
         return err_set(e, ERR_NO_LINK, "no network interface %s \"%s\" on this host, only %s",
                        by_name ? "named" : "with MAC address", wanted, buf_str(&names));
     }
@@ -157,10 +158,10 @@ is_local(struct netlink *n, const struct addr *a)
     const struct nlattr *local = netlink_attr(n, IFA_LOCAL, MNL_TYPE_BINARY);
 
     /* Prefer IFA_LOCAL, because IFA_ADDRESS is the peer's address on a point-to-point link. */
-    if (local == NULL) {
+    if (local == nullptr) {
         local = netlink_attr(n, IFA_ADDRESS, MNL_TYPE_BINARY);
     }
-    return local != NULL && mnl_attr_get_payload_len(local) == addr_len(a) &&
+    return local != nullptr && mnl_attr_get_payload_len(local) == addr_len(a) &&
            memcmp(mnl_attr_get_payload(local), a->ip.bytes, addr_len(a)) == 0;
 }
 
@@ -179,7 +180,7 @@ find_addr(const struct addr *a, int index, unsigned unless, struct netif_hit *re
         return err_set(e, ERR_SYSTEM, "cannot list the addresses of this host: %s",
                        strerror(error));
     }
-    while ((info = netlink_next(&n)) != NULL) {
+    while ((info = netlink_next(&n)) != nullptr) {
         struct netif_hit hit = {.index = (int)info->ifa_index, .prefix_len = info->ifa_prefixlen};
 
         if (info->ifa_family == a->family && (index == 0 || hit.index == index) &&
@@ -188,7 +189,7 @@ find_addr(const struct addr *a, int index, unsigned unless, struct netif_hit *re
             best = hit;
         }
     }
-    if (best.prefix_len >= 0 && ret != NULL) {
+    if (best.prefix_len >= 0 && ret != nullptr) {
         *ret = best;
     }
     return best.prefix_len >= 0;
@@ -216,7 +217,7 @@ send_add(const struct addr *a, int index, const char *label)
     mnl_attr_put(n.request, IFA_LOCAL, addr_len(a), a->ip.bytes);
     if (a->family == AF_INET6) {
         mnl_attr_put(n.request, IFA_CACHEINFO, sizeof(deprecated), &deprecated);
-    } else if (label != NULL) {
+    } else if (label != nullptr) {
         mnl_attr_put_strz(n.request, IFA_LABEL, label);
     }
     return netlink_send(&n);
@@ -258,11 +259,11 @@ report(int error, const char *change, const struct addr *a, int index, struct er
 int
 netif_add_addr(const struct addr *a, int index, const char *label, struct err *e)
 {
-    struct netif_hit hit = {0};
+    struct netif_hit hit = {};
     int error = 0;
     int usable = 0;
 
-    if (label != NULL && strlen(label) > NETIF_LABEL_MAX) {
+    if (label != nullptr && strlen(label) > NETIF_LABEL_MAX) {
         return err_set(e, ERR_BUG, "label \"%s\" has more than %d characters", label,
                        NETIF_LABEL_MAX);
     }
@@ -270,7 +271,7 @@ netif_add_addr(const struct addr *a, int index, const char *label, struct err *e
     if (error != EEXIST) {
         return report(error, "add", a, index, e);
     }
-    usable = netif_has_addr(a, index, NULL, e);
+    usable = netif_has_addr(a, index, nullptr, e);
     if (usable != 0) {
         return usable < 0 ? usable : 0;
     }
@@ -286,7 +287,7 @@ int
 netif_del_addr(const struct addr *a, struct err *e)
 {
     for (int i = 0; i < REMOVALS_MAX; i++) {
-        struct netif_hit hit = {0};
+        struct netif_hit hit = {};
         int found = find_addr(a, 0, 0, &hit, e);
 
         if (found <= 0) {

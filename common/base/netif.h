@@ -12,8 +12,8 @@
  * without running other programs.
  */
 
-#define NETIF_MAC_LEN   18 /* "02:00:00:00:00:01" */
-#define NETIF_LABEL_MAX 15 /* IFNAMSIZ - 1: the kernel's limit for an address label */
+constexpr int NETIF_MAC_LEN = 18;   /* "02:00:00:00:00:01" */
+constexpr int NETIF_LABEL_MAX = 15; /* IFNAMSIZ - 1: the kernel's limit for an address label */
 
 struct netif_link {
     int index;

@@ -8,11 +8,11 @@
 #include <errno.h>
 #include <sys/time.h>
 
-#define ANSWER_TIMEOUT_S 2          /* only a safeguard, as the kernel answers at once */
-#define ANSWER_MAX       (64 << 20) /* enough for 40,000 links */
-#define CHUNK_SIZE       32768      /* the kernel sends a long list in parts of up to this size */
-#define DUMP_TRIES       10
-#define ERRNO_MAX        4095 /* MAX_ERRNO in the kernel's err.h */
+constexpr int ANSWER_TIMEOUT_S = 2;  /* only a safeguard, as the kernel answers at once */
+constexpr int ANSWER_MAX = 64 << 20; /* enough for 40,000 links */
+constexpr int CHUNK_SIZE = 32768;    /* the kernel sends a long list in parts of up to this size */
+constexpr int DUMP_TRIES = 10;
+constexpr int ERRNO_MAX = 4095; /* MAX_ERRNO in the kernel's err.h */
 
 void
 netlink_init(struct netlink *n, uint16_t type, uint16_t flags, const void *info, size_t len)
@@ -43,10 +43,10 @@ on_message(const struct nlmsghdr *h, void *arg)
     if (h->nlmsg_type != n->answer_type || mnl_nlmsg_get_payload_len(h) < n->info_len) {
         return fail_with(EBADMSG);
     }
-    if (n->take != NULL) {
+    if (n->take != nullptr) {
         n->message = h;
         n->take(n, n->take_arg);
-        n->message = NULL;
+        n->message = nullptr;
         return MNL_CB_OK;
     }
     return buf_add(&n->answer, h, MNL_ALIGN(h->nlmsg_len)) == 0 ? MNL_CB_OK : fail_with(E2BIG);
@@ -54,11 +54,10 @@ on_message(const struct nlmsghdr *h, void *arg)
 
 /* Both NLMSG_ERROR and NLMSG_DONE begin with 0 for success, or with a negative errno. */
 static int
-on_end(const struct nlmsghdr *h, void *arg)
+on_end(const struct nlmsghdr *h, void *)
 {
     const int *result = mnl_nlmsg_get_payload(h);
 
-    (void)arg;
     if (mnl_nlmsg_get_payload_len(h) < sizeof(*result) || *result < -ERRNO_MAX) {
         return fail_with(EBADMSG);
     }
@@ -68,7 +67,7 @@ on_end(const struct nlmsghdr *h, void *arg)
 static void
 close_p(struct mnl_socket **s)
 {
-    if (*s != NULL) {
+    if (*s != nullptr) {
         (void)mnl_socket_close(*s);
     }
 }
@@ -82,11 +81,11 @@ exchange(struct netlink *n)
 {
     static const struct timeval limit = {.tv_sec = ANSWER_TIMEOUT_S};
     mnl_cb_t on_control[] = {[NLMSG_ERROR] = on_end, [NLMSG_DONE] = on_end};
-    _Alignas(struct nlmsghdr) char chunk[CHUNK_SIZE];
+    alignas(struct nlmsghdr) char chunk[CHUNK_SIZE];
     OCF_CLEANUP(close_p) struct mnl_socket *s = mnl_socket_open2(n->protocol, SOCK_CLOEXEC);
     int verdict = MNL_CB_OK;
 
-    if (s == NULL || mnl_socket_bind(s, 0, MNL_SOCKET_AUTOPID) < 0 ||
+    if (s == nullptr || mnl_socket_bind(s, 0, MNL_SOCKET_AUTOPID) < 0 ||
         setsockopt(mnl_socket_get_fd(s), SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof(limit)) < 0 ||
         mnl_socket_sendto(s, n->request, n->request->nlmsg_len) < 0) {
         return errno;
@@ -119,7 +118,7 @@ const void *
 netlink_next(struct netlink *n)
 {
     if (n->next == n->answer.len) {
-        return NULL;
+        return nullptr;
     }
     n->message = (const struct nlmsghdr *)(n->answer.data + n->next);
     n->next += MNL_ALIGN(n->message->nlmsg_len);
@@ -129,16 +128,16 @@ netlink_next(struct netlink *n)
 const struct nlattr *
 netlink_attr(struct netlink *n, uint16_t type, enum mnl_attr_data_type kind)
 {
-    const struct nlattr *attr = NULL;
+    const struct nlattr *attr = nullptr;
 
     mnl_attr_for_each(attr, n->message, n->info_len)
     {
         if (mnl_attr_get_type(attr) == type) {
             n->malformed = n->malformed || mnl_attr_validate(attr, kind) < 0;
-            return n->malformed ? NULL : attr;
+            return n->malformed ? nullptr : attr;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 int
@@ -146,7 +145,7 @@ netlink_index(struct netlink *n, uint16_t type)
 {
     const struct nlattr *attr = netlink_attr(n, type, MNL_TYPE_U32);
 
-    return attr == NULL ? 0 : (int)mnl_attr_get_u32(attr);
+    return attr == nullptr ? 0 : (int)mnl_attr_get_u32(attr);
 }
 
 void

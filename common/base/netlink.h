@@ -15,7 +15,7 @@
  */
 struct netlink {
     struct nlmsghdr *request; /* add attributes with mnl_attr_put() */
-    _Alignas(struct nlmsghdr) char request_data[256];
+    alignas(struct nlmsghdr) char request_data[256];
     int protocol;                   /* NETLINK_ROUTE */
     uint16_t answer_type;           /* nlmsg_type of the messages of the answer */
     size_t info_len;                /* size of the fixed struct of the answer */

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Parse numbers, durations and Booleans, and reject anything else. The callers check the range. */
+/* Parse numbers, durations, Booleans and times, and reject all else. Callers check the range. */
 #include "base/parse.h"
 
 #include <errno.h>
+#include <string.h>
 #include <strings.h>
+#include <time.h>
 
 /*
  * Parse the decimal digits at the start of a text, and return the rest of the text. Returns NULL if
@@ -12,11 +14,11 @@
 static const char *
 parse_digits(const char *text, uint64_t *ret)
 {
-    char *rest = NULL;
+    char *rest = nullptr;
 
     errno = 0;
     *ret = strtoull(text, &rest, 10);
-    return *text >= '0' && *text <= '9' && errno == 0 ? rest : NULL;
+    return *text >= '0' && *text <= '9' && errno == 0 ? rest : nullptr;
 }
 
 bool
@@ -25,7 +27,7 @@ parse_number(const char *text, uint64_t *ret)
     uint64_t value = 0;
     const char *rest = parse_digits(text, &value);
 
-    if (rest == NULL || *rest != '\0') {
+    if (rest == nullptr || *rest != '\0') {
         return false;
     }
     *ret = value;
@@ -43,10 +45,10 @@ parse_duration(const char *text, uint64_t *ret_ms)
     uint64_t value = 0;
     const char *unit = parse_digits(text, &value);
 
-    if (unit != NULL && unit[strspn(unit, " ")] != '\0') {
+    if (unit != nullptr && unit[strspn(unit, " ")] != '\0') {
         unit += strspn(unit, " ");
     }
-    for (size_t i = 0; unit != NULL && i < ARRAY_LEN(units); i++) {
+    for (size_t i = 0; unit != nullptr && i < ARRAY_LEN(units); i++) {
         if (strcasecmp(unit, units[i].name) == 0 && value <= UINT64_MAX / units[i].ms / 1000) {
             *ret_ms = value * units[i].ms;
             return true;
@@ -70,4 +72,22 @@ parse_boolean(const char *text, bool *ret)
         }
     }
     return false;
+}
+
+int64_t
+parse_utc_time(const char *text)
+{
+    struct tm tm = {};
+    const char *end = strptime(text, "%Y-%m-%dT%H:%M:%S", &tm);
+    struct tm date = {.tm_year = tm.tm_year, .tm_mon = tm.tm_mon, .tm_mday = tm.tm_mday};
+
+    /* Detect an invalid date such as February 30, which timegm() changes to March 2. */
+    (void)timegm(&date);
+    if (end == nullptr || date.tm_mday != tm.tm_mday) {
+        return 0;
+    }
+    if (*end == '.') {
+        end += 1 + strspn(end + 1, "0123456789");
+    }
+    return strcmp(end, "Z") == 0 || strcmp(end, "+00:00") == 0 ? (int64_t)timegm(&tm) : 0;
 }

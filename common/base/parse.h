@@ -22,4 +22,11 @@ bool parse_duration(const char *text, uint64_t *ret_ms) OCF_MUST_CHECK;
 /*! \brief Parse a Boolean as Pacemaker does. Returns false if \p text is not a Boolean. */
 bool parse_boolean(const char *text, bool *ret);
 
+/*!
+ * \brief Parse a time such as "2026-11-21T12:00:00Z"; fractions of a second are ignored
+ *
+ * \return seconds since 1970; 0 when \p text is not valid
+ */
+int64_t parse_utc_time(const char *text);
+
 #endif

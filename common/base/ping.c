@@ -11,7 +11,7 @@
 #include <poll.h>
 #include <sys/epoll.h>
 
-#define TRIES 3
+constexpr int TRIES = 3;
 
 union socket_address {
     struct sockaddr any;
@@ -35,7 +35,7 @@ socket_address(const struct addr *a, uint16_t port)
     if (a->family == AF_INET6) {
         ret.v6.sin6_addr = a->ip.v6;
     } else {
-        ret.v4 = (struct sockaddr_in){AF_INET, htons(port), a->ip.v4, {0}};
+        ret.v4 = (struct sockaddr_in){AF_INET, htons(port), a->ip.v4, {}};
     }
     return ret;
 }
@@ -86,7 +86,7 @@ send_echo_request(const struct sockets *s, uint16_t sequence)
     h->type = s->ping->to.family == AF_INET6 ? ICMP6_ECHO_REQUEST : ICMP_ECHO;
     h->un.echo.id = htons(s->id);
     h->un.echo.sequence = htons(sequence);
-    h->checksum = htons((uint16_t) ~(sum + (sum >> 16)));
+    h->checksum = htons((uint16_t)~(sum + (sum >> 16)));
     (void)!send(s->icmp, h, len, 0);
 }
 
@@ -95,7 +95,7 @@ static bool
 has_echo_reply(const struct sockets *s)
 {
     bool is_v6 = s->ping->to.family == AF_INET6;
-    uint8_t packet[128] = {0};
+    uint8_t packet[128] = {};
     ssize_t len = recv(s->icmp, packet, sizeof(packet), 0);
     /* A raw IPv4 socket also delivers the IP header. */
     size_t start = is_v6 ? 0 : (size_t)(packet[0] & 0x0f) * 4;
@@ -151,8 +151,8 @@ static int
 read_answers(int epoll_fd, struct deadline d, size_t *missing)
 {
     while (*missing > 0 && deadline_left_ms(d) > 0) {
-        struct epoll_event event = {0};
-        struct sockets *s = NULL;
+        struct epoll_event event = {};
+        struct sockets *s = nullptr;
         int rc = deadline_poll(d, epoll_fd, POLLIN);
 
         if (rc < 0) {

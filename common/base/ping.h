@@ -13,7 +13,7 @@
  */
 
 /* The time that ping_all() takes if a host does not answer. */
-#define PING_MS 1200
+constexpr int PING_MS = 1200;
 
 enum ping_method {
     PING_ICMP = 1, /* ICMP or ICMPv6 echo requests, which need CAP_NET_RAW */

@@ -12,7 +12,8 @@
 #include <sys/param.h>
 #include <sys/wait.h>
 
-#define POLL_MS 10 /* the longest pause between two checks whether the program has exited */
+/* The longest pause between two checks whether the program has exited. */
+constexpr int POLL_MS = 10;
 
 /* How a program is started. A descriptor of -1 stands for /dev/null. */
 struct launch {
@@ -50,7 +51,7 @@ spawn(const char *file, const char *const argv[], const char *const environment[
     }
     /* Casting away const is safe, because posix_spawnp() does not modify the strings. */
     error = posix_spawnp(ret, file, &files, &attributes, (char *const *)argv,
-                         environment == NULL ? environ : (char *const *)environment);
+                         environment == nullptr ? environ : (char *const *)environment);
     (void)posix_spawnattr_destroy(&attributes);
     (void)posix_spawn_file_actions_destroy(&files);
     return error;
@@ -62,7 +63,7 @@ wait_for(pid_t pid, int output_fd, struct deadline d, struct buf *output, int *r
 {
     char part[4096];
 
-    while (output != NULL) {
+    while (output != nullptr) {
         ssize_t n = 0;
 
         TRY(deadline_poll(d, output_fd, POLLIN));
@@ -87,7 +88,7 @@ result_of(const char *program, int rc, int status, struct err *e)
     }
     if (rc < 0) {
         (void)err_set(e, ERR_TIMEOUT, "%s does not end in time", program);
-        return e == NULL ? -ERR_TIMEOUT : err_advise(e, "check the load of this node");
+        return e == nullptr ? -ERR_TIMEOUT : err_advise(e, "check the load of this node");
     }
     if (!WIFEXITED(status)) {
         return err_set(e, ERR_SYSTEM, "%s was ended by signal %d", program, WTERMSIG(status));
@@ -100,7 +101,7 @@ program_run(const char *const argv[], const char *const environment[], struct de
             struct buf *output, struct err *e)
 {
     int pipe_fds[2] = {-1, -1};
-    int error = output != NULL && pipe2(pipe_fds, O_CLOEXEC) < 0 ? errno : 0;
+    int error = output != nullptr && pipe2(pipe_fds, O_CLOEXEC) < 0 ? errno : 0;
     OCF_CLOSE int output_fd = pipe_fds[0];
     pid_t pid = 0;
     int status = 0;
@@ -116,7 +117,7 @@ program_run(const char *const argv[], const char *const environment[], struct de
     rc = wait_for(pid, output_fd, d, output, &status);
     if (rc < 0) {
         (void)kill(pid, SIGKILL);
-        (void)waitpid(pid, NULL, 0);
+        (void)waitpid(pid, nullptr, 0);
     }
     return result_of(argv[0], rc, status, e);
 }
@@ -159,7 +160,7 @@ program_feed(const char *const argv[], const char *input, struct deadline d, str
     int rc = 0;
 
     if (error == 0) {
-        error = spawn(argv[0], argv, NULL, (struct launch){input_fd, pipe_fds[1], true}, &pid);
+        error = spawn(argv[0], argv, nullptr, (struct launch){input_fd, pipe_fds[1], true}, &pid);
         base_close_p(&pipe_fds[1]);
     }
     if (error != 0) {
@@ -168,7 +169,7 @@ program_feed(const char *const argv[], const char *input, struct deadline d, str
     rc = wait_for_exit(pid, output_fd, d, output, &status);
     if (rc < 0) {
         (void)kill(-pid, SIGKILL);
-        (void)waitpid(pid, NULL, 0);
+        (void)waitpid(pid, nullptr, 0);
     }
     return result_of(argv[0], rc, status, e);
 }

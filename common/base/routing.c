@@ -22,19 +22,19 @@ get_route(const struct addr *to, const struct addr *source, int *ret)
     uint8_t bits = (uint8_t)(addr_len(to) * 8);
     struct rtmsg route = {.rtm_family = (uint8_t)to->family,
                           .rtm_dst_len = bits,
-                          .rtm_src_len = source == NULL ? 0 : bits};
-    const struct rtmsg *found = NULL;
+                          .rtm_src_len = source == nullptr ? 0 : bits};
+    const struct rtmsg *found = nullptr;
     OCF_NETLINK struct netlink n;
     int error = 0;
 
     netlink_init(&n, RTM_GETROUTE, NLM_F_ACK, &route, sizeof(route));
     mnl_attr_put(n.request, RTA_DST, addr_len(to), to->ip.bytes);
-    if (source != NULL) {
+    if (source != nullptr) {
         mnl_attr_put(n.request, RTA_SRC, addr_len(source), source->ip.bytes);
     }
     error = netlink_send(&n);
     found = netlink_next(&n);
-    *ret = found == NULL || found->rtm_type != RTN_UNICAST ? 0 : netlink_index(&n, RTA_OIF);
+    *ret = found == nullptr || found->rtm_type != RTN_UNICAST ? 0 : netlink_index(&n, RTA_OIF);
     if (error == ENETUNREACH || error == EHOSTUNREACH) {
         return 0;
     }
@@ -47,7 +47,7 @@ read_address(struct netlink *n, uint16_t type, struct addr *ret)
 {
     const struct nlattr *attr = netlink_attr(n, type, MNL_TYPE_BINARY);
 
-    if (attr == NULL || mnl_attr_get_payload_len(attr) != addr_len(ret)) {
+    if (attr == nullptr || mnl_attr_get_payload_len(attr) != addr_len(ret)) {
         return false;
     }
     memcpy(ret->ip.bytes, mnl_attr_get_payload(attr), addr_len(ret));
@@ -67,13 +67,13 @@ read_rules(const struct addr *source, struct routing_replies *ret)
 
     netlink_init(&n, RTM_GETRULE, NLM_F_DUMP, rule, sizeof(*rule));
     error = netlink_send(&n);
-    while ((rule = netlink_next(&n)) != NULL) {
+    while ((rule = netlink_next(&n)) != nullptr) {
         struct addr from = {.family = source->family, .prefix_len = rule->src_len};
 
         if (rule->action != FR_ACT_TO_TBL) {
             continue;
         }
-        if (netlink_attr(&n, FRA_FWMARK, MNL_TYPE_U32) != NULL) {
+        if (netlink_attr(&n, FRA_FWMARK, MNL_TYPE_U32) != nullptr) {
             ret->share = ROUTING_SOME;
         } else if (ret->table == 0 && read_address(&n, FRA_SRC, &from) &&
                    addr_contains(&from, source)) {
@@ -97,13 +97,13 @@ try_networks(int family, const struct addr *source, int index, int *ret)
 
     netlink_init(&n, RTM_GETROUTE, NLM_F_DUMP, route, sizeof(*route));
     error = netlink_send(&n);
-    while (*ret != index && (route = netlink_next(&n)) != NULL) {
+    while (*ret != index && (route = netlink_next(&n)) != nullptr) {
         struct addr to = {.family = family, .prefix_len = route->rtm_dst_len};
         int by = 0;
 
         /* The kernel adds a route to each IPv6 address of this host, which leads to no client. */
         if (netlink_index(&n, RTA_OIF) != index || !read_address(&n, RTA_DST, &to) ||
-            addr_unreachable(&to) != NULL || (source != NULL && addr_equal(&to, source))) {
+            addr_unreachable(&to) != nullptr || (source != nullptr && addr_equal(&to, source))) {
             continue;
         }
         if (to.prefix_len < addr_len(&to) * 8) {
@@ -122,9 +122,9 @@ routing_find_replies(const struct addr *source, int index, struct routing_replie
 {
     /* Only a default route matches these documentation addresses (RFC 5737, RFC 3849). */
     const char *far_away = source->family == AF_INET ? "192.0.2.1" : "2001:db8:ffff:ffff::1";
-    bool is_exact = source->family == AF_INET6 || netif_has_addr(source, 0, NULL, NULL) == 1;
-    const struct addr *from = is_exact ? source : NULL;
-    struct addr to = {0};
+    bool is_exact = source->family == AF_INET6 || netif_has_addr(source, 0, nullptr, nullptr) == 1;
+    const struct addr *from = is_exact ? source : nullptr;
+    struct addr to = {};
     int by = 0;
     int nearby = 0;
     int error = 0;
@@ -150,7 +150,7 @@ routing_find_replies(const struct addr *source, int index, struct routing_replie
     if (nearby == index) {
         ret->share = ROUTING_SOME;
     }
-    if (by != 0 && if_indextoname((unsigned)by, ret->other) == NULL) {
+    if (by != 0 && if_indextoname((unsigned)by, ret->other) == nullptr) {
         (void)snprintf(ret->other, IFNAMSIZ, "%d", by);
     }
     return 0;

@@ -29,8 +29,8 @@ sha256_hex(const void *data, size_t len, char ret[SHA256_HEX_SIZE])
      * Tell OpenSSL to skip its cleanup at exit, which is slow and unnecessary. The option must be
      * set before any other use of OpenSSL, and every action calls this function first.
      */
-    if (OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, NULL) != 1 ||
-        EVP_Digest(data, len, digest, NULL, EVP_sha256(), NULL) != 1) {
+    if (OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, nullptr) != 1 ||
+        EVP_Digest(data, len, digest, nullptr, EVP_sha256(), nullptr) != 1) {
         return -ERR_SYSTEM;
     }
     sha256_to_hex(digest, ret);
@@ -43,7 +43,8 @@ hmac_sha256(const void *key, size_t key_len, const void *data, size_t len, uint8
     uint8_t mac[SHA256_LEN];
 
     /* Check the length of the key, because HMAC() takes it as an int. */
-    if (key_len > INT_MAX || HMAC(EVP_sha256(), key, (int)key_len, data, len, mac, NULL) == NULL) {
+    if (key_len > INT_MAX ||
+        HMAC(EVP_sha256(), key, (int)key_len, data, len, mac, nullptr) == nullptr) {
         return -ERR_SYSTEM;
     }
     memcpy(ret, mac, sizeof(mac));

@@ -4,8 +4,8 @@
 
 #include "base/macros.h"
 
-#define SHA256_LEN      32
-#define SHA256_HEX_SIZE (2 * SHA256_LEN + 1) /* including the NUL */
+constexpr int SHA256_LEN = 32;
+constexpr int SHA256_HEX_SIZE = 2 * SHA256_LEN + 1; /* including the NUL */
 
 /*!
  * \brief Compute the SHA-256 of \p data in lower-case hex

@@ -36,10 +36,10 @@
  * file takes milliseconds, so a file older than TEMP_MAX_AGE_MS was left behind by a writer that
  * was killed.
  */
-#define TEMP_PREFIX     ".new-"
-#define TEMP_FORMAT     TEMP_PREFIX "%016" PRIx64 "-%016" PRIx64
-#define TEMP_NAME_SIZE  sizeof(TEMP_PREFIX "0123456789abcdef-0123456789abcdef")
-#define TEMP_MAX_AGE_MS UINT64_C(60000)
+#define TEMP_PREFIX    ".new-"
+#define TEMP_FORMAT    TEMP_PREFIX "%016" PRIx64 "-%016" PRIx64
+#define TEMP_NAME_SIZE sizeof(TEMP_PREFIX "0123456789abcdef-0123456789abcdef")
+constexpr uint64_t TEMP_MAX_AGE_MS = 60000;
 
 /* The directory ------------------------------------------------------------------------------ */
 
@@ -78,7 +78,7 @@ open_private_dir(struct cache *c, const char *parent)
 void
 cache_open(struct cache *c, const char *rsctmp)
 {
-    const char *parent = rsctmp == NULL || rsctmp[0] == '\0' ? DEFAULT_RSCTMP : rsctmp;
+    const char *parent = rsctmp == nullptr || rsctmp[0] == '\0' ? DEFAULT_RSCTMP : rsctmp;
 
     *c = (struct cache){.dir_fd = -1, .error = ENAMETOOLONG};
     if (snprintf(c->dir, sizeof(c->dir), "%s/ocf-aws", parent) < (int)sizeof(c->dir)) {
@@ -107,7 +107,7 @@ state_has_start_records(const struct cache *c)
 static int
 fail(const struct cache *c, const char *verb, const char *name, int error, struct err *e)
 {
-    if (e == NULL) {
+    if (e == nullptr) {
         return -ERR_SYSTEM;
     }
     if (c->error == EPERM) {
@@ -118,7 +118,7 @@ fail(const struct cache *c, const char *verb, const char *name, int error, struc
     if (error == ENOSPC || error == EROFS) {
         (void)err_advise(e, "%s", error == ENOSPC ? "free space" : "remount it rw");
     }
-    return name == NULL ? e->code : err_add_detail(e, "%s", name);
+    return name == nullptr ? e->code : err_add_detail(e, "%s", name);
 }
 
 /* Compute the file name of a key; fail when the directory cannot be used. */
@@ -126,7 +126,7 @@ static int
 find_name(const struct cache *c, const char *key, char ret[SHA256_HEX_SIZE], struct err *e)
 {
     if (c->dir_fd < 0) {
-        return fail(c, "use", NULL, c->error, e);
+        return fail(c, "use", nullptr, c->error, e);
     }
     if (sha256_hex(key, strlen(key), ret) < 0) {
         return err_set(e, ERR_SYSTEM, "cannot compute SHA-256");
@@ -158,7 +158,7 @@ state_written_s(const struct cache *c, const char *key)
     char name[SHA256_HEX_SIZE];
     struct stat st;
 
-    if (find_name(c, key, name, NULL) < 0 ||
+    if (find_name(c, key, name, nullptr) < 0 ||
         fstatat(c->dir_fd, name, &st, AT_SYMLINK_NOFOLLOW) < 0) {
         return 0;
     }
@@ -191,7 +191,7 @@ state_remove(const struct cache *c, const char *key, struct err *e)
     }
     error = errno;
     /* On a read-only file system unlinkat() fails with EROFS even if the file does not exist. */
-    return state_has(c, key, NULL) == 0 ? 0 : fail(c, "remove a file in", name, error, e);
+    return state_has(c, key, nullptr) == 0 ? 0 : fail(c, "remove a file in", name, error, e);
 }
 
 int
@@ -252,7 +252,7 @@ cache_get(const struct cache *c, const char *key, struct buf *ret)
     OCF_BUF struct buf file = BUF_INIT_SECRET(HEADER_LEN + CACHE_ENTRY_MAX);
     OCF_CLOSE int fd = -1;
 
-    if (find_name(c, key, name, NULL) < 0) {
+    if (find_name(c, key, name, nullptr) < 0) {
         return false;
     }
     fd = openat(c->dir_fd, name, O_RDONLY | FILE_ONLY | O_CLOEXEC);
@@ -280,7 +280,7 @@ is_stale_temp(const struct dirent *file)
     if (strncmp(file->d_name, TEMP_PREFIX, strlen(TEMP_PREFIX)) != 0) {
         return false;
     }
-    now_ms = clock_system.mono_ms(NULL);
+    now_ms = clock_system.mono_ms(nullptr);
     (void)snprintf(first, sizeof(first), TEMP_FORMAT,
                    now_ms > TEMP_MAX_AGE_MS ? now_ms - TEMP_MAX_AGE_MS : 0, UINT64_C(0));
     (void)snprintf(end, sizeof(end), TEMP_FORMAT, now_ms + TEMP_MAX_AGE_MS, UINT64_C(0));
@@ -290,8 +290,8 @@ is_stale_temp(const struct dirent *file)
 static void
 delete_stale_temps(int dir_fd)
 {
-    OCF_FREE struct dirent **stale = NULL;
-    int n = scandirat(dir_fd, ".", &stale, is_stale_temp, NULL);
+    OCF_FREE struct dirent **stale = nullptr;
+    int n = scandirat(dir_fd, ".", &stale, is_stale_temp, nullptr);
 
     for (int i = 0; i < n; i++) {
         (void)unlinkat(dir_fd, stale[i]->d_name, 0);
@@ -314,7 +314,7 @@ replace_file(int dir_fd, const char *name, const struct buf *file)
     if (getrandom(&unique, sizeof(unique), 0) < 0) {
         return errno;
     }
-    (void)snprintf(temp, sizeof(temp), TEMP_FORMAT, clock_system.mono_ms(NULL), unique);
+    (void)snprintf(temp, sizeof(temp), TEMP_FORMAT, clock_system.mono_ms(nullptr), unique);
     fd = openat(dir_fd, temp, O_WRONLY | O_CREAT | O_EXCL | FILE_ONLY | O_CLOEXEC, 0600);
     if (fd < 0) {
         return errno;

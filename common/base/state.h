@@ -73,7 +73,7 @@
  * Early releases of nlb-health-probe kept more files here: see its listener_process.c.
  */
 
-#define CACHE_ENTRY_MAX 262144 /* maximum length of the content of an entry, in bytes */
+constexpr int CACHE_ENTRY_MAX = 262144; /* maximum length of the content of an entry, in bytes */
 
 /* The state directory of this node, after cache_open(). */
 struct cache {

@@ -24,7 +24,7 @@ text_is_printable(const char *text)
 bool
 text_is_word(const char *text)
 {
-    return text_is_printable(text) && strchr(text, ' ') == NULL;
+    return text_is_printable(text) && strchr(text, ' ') == nullptr;
 }
 
 /*
@@ -53,7 +53,7 @@ text_after_userinfo(const char *url)
 {
     const char *at = strrchr(url, '@');
 
-    return at == NULL ? NULL : at + 1;
+    return at == nullptr ? nullptr : at + 1;
 }
 
 /* XML does not allow UTF-16 surrogates, U+FFFE, U+FFFF, or code points beyond Unicode. */
@@ -103,16 +103,17 @@ decode(const unsigned char *s, unsigned *ret)
 static size_t
 login_len(const char *text)
 {
-    const char *user = NULL;
-    const char *end = NULL;
+    const char *user = nullptr;
+    const char *end = nullptr;
 
     if (!text_begins_with(text, "://")) {
         return 0;
     }
     user = text + strlen("://");
     end = memrchr(user, '@', strcspn(user, " \t\r\n"));
-    return end != NULL && memchr(user, ':', (size_t)(end - user)) != NULL ? (size_t)(end + 1 - text)
-                                                                          : 0;
+    return end != nullptr && memchr(user, ':', (size_t)(end - user)) != nullptr
+               ? (size_t)(end + 1 - text)
+               : 0;
 }
 
 void
@@ -184,18 +185,18 @@ text_format_line(char *out, size_t size, const char *format, va_list args)
 char *
 text_trim(char *text)
 {
-    char *begin = NULL;
+    char *begin = nullptr;
     char *end = text;
 
     while (*text != '\0') {
         size_t space_len = blank_len(text);
 
         if (space_len == 0) {
-            begin = begin == NULL ? text : begin;
+            begin = begin == nullptr ? text : begin;
             end = ++text;
         }
         text += space_len;
     }
     *end = '\0';
-    return begin == NULL ? end : begin;
+    return begin == nullptr ? end : begin;
 }

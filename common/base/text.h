@@ -50,7 +50,7 @@ void text_one_line(const char *text, char *out, size_t size);
  */
 void text_shorten(const char *text, char *out, size_t size);
 
-#define TEXT_FORMAT_MAX 1024
+constexpr int TEXT_FORMAT_MAX = 1024;
 
 /*! \brief Format a text of up to TEXT_FORMAT_MAX bytes, and convert it as text_one_line() does. */
 void text_format_line(char *out, size_t size, const char *format, va_list args) OCF_PRINTF(3, 0);

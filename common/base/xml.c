@@ -44,10 +44,8 @@ xml_nodes(const char *text, size_t len)
 
 /* Discard libxml2's messages. The caller of xml_parse() reports the error. */
 static void
-say_nothing(void *unused, const char *format, ...)
+say_nothing(void *, const char *, ...)
 {
-    (void)unused;
-    (void)format;
 }
 
 /*
@@ -75,7 +73,7 @@ duplicate(const char *text)
 int
 xml_parse(const char *text, size_t len, struct xml_document **ret, struct err *e)
 {
-    xmlDocPtr doc = NULL;
+    xmlDocPtr doc = nullptr;
 
     if (len == 0 || len > INT_MAX) {
         return err_set(e, ERR_MALFORMED, "empty answer where XML is expected");
@@ -86,9 +84,9 @@ xml_parse(const char *text, size_t len, struct xml_document **ret, struct err *e
     }
     (void)xmlMemSetup(free, allocate, reallocate, duplicate);
     /* libxml2's character decoders print errors despite XML_PARSE_NOERROR, so silence them too. */
-    xmlSetGenericErrorFunc(NULL, say_nothing);
-    doc = xmlReadMemory(text, (int)len, NULL, NULL, PARSE_OPTIONS);
-    if (doc == NULL || doc->intSubset != NULL) {
+    xmlSetGenericErrorFunc(nullptr, say_nothing);
+    doc = xmlReadMemory(text, (int)len, nullptr, nullptr, PARSE_OPTIONS);
+    if (doc == nullptr || doc->intSubset != nullptr) {
         xmlFreeDoc(doc);
         return err_set(e, ERR_MALFORMED, "answer is not valid XML");
     }
@@ -100,14 +98,14 @@ void
 xml_done(struct xml_document **x)
 {
     xmlFreeDoc(doc_of(*x));
-    *x = NULL;
+    *x = nullptr;
 }
 
 /* The recursion is bounded, because libxml2 refuses documents with more than 256 levels. */
 static void
 wipe_texts(const xmlNode *parent)
 {
-    for (const xmlNode *n = parent->children; n != NULL; n = n->next) {
+    for (const xmlNode *n = parent->children; n != nullptr; n = n->next) {
         if (n->type == XML_ELEMENT_NODE) {
             wipe_texts(n);
         } else if (n->type == XML_TEXT_NODE && xmlDictOwns(n->doc->dict, n->content) != 1) {
@@ -119,7 +117,7 @@ wipe_texts(const xmlNode *parent)
 void
 xml_wipe(struct xml_document *x)
 {
-    if (x != NULL) {
+    if (x != nullptr) {
         wipe_texts(xmlDocGetRootElement(doc_of(x)));
     }
 }
@@ -129,7 +127,8 @@ xml_root(const struct xml_document *x, const char *name)
 {
     const struct xml_node *root = (const struct xml_node *)xmlDocGetRootElement(doc_of(x));
 
-    return root != NULL && (name == NULL || strcmp(xml_name(root), name) == 0) ? root : NULL;
+    return root != nullptr && (name == nullptr || strcmp(xml_name(root), name) == 0) ? root
+                                                                                     : nullptr;
 }
 
 const struct xml_node *
@@ -153,11 +152,11 @@ xml_name(const struct xml_node *n)
 const struct xml_node *
 xml_find(const struct xml_node *n, const char *path)
 {
-    while (n != NULL && *path != '\0') {
+    while (n != nullptr && *path != '\0') {
         size_t len = strcspn(path, "/");
 
         n = xml_first(n);
-        while (n != NULL && (strncmp(xml_name(n), path, len) != 0 || xml_name(n)[len] != '\0')) {
+        while (n != nullptr && (strncmp(xml_name(n), path, len) != 0 || xml_name(n)[len] != '\0')) {
             n = xml_next(n);
         }
         path += len + (path[len] == '/' ? 1 : 0);
@@ -172,10 +171,10 @@ xml_find(const struct xml_node *n, const char *path)
 static const char *
 first_text(const xmlNode *n)
 {
-    while (n != NULL && n->type != XML_TEXT_NODE) {
+    while (n != nullptr && n->type != XML_TEXT_NODE) {
         n = n->next;
     }
-    return n == NULL || n->content == NULL ? "" : (const char *)n->content;
+    return n == nullptr || n->content == nullptr ? "" : (const char *)n->content;
 }
 
 const char *
@@ -183,10 +182,10 @@ xml_text(const struct xml_node *n, const char *path)
 {
     const struct xml_node *found = xml_find(n, path);
 
-    if (found == NULL) {
-        return NULL;
+    if (found == nullptr) {
+        return nullptr;
     }
-    return xml_first(found) == NULL ? first_text(node_of(found)->children) : "";
+    return xml_first(found) == nullptr ? first_text(node_of(found)->children) : "";
 }
 
 void
@@ -194,15 +193,15 @@ xml_copy(const struct xml_node *n, const char *path, char *ret, size_t size)
 {
     const char *text = xml_text(n, path);
 
-    (void)snprintf(ret, size, "%s", text == NULL ? "" : text);
+    (void)snprintf(ret, size, "%s", text == nullptr ? "" : text);
 }
 
 const char *
 xml_attribute(const struct xml_node *n, const char *name)
 {
-    const xmlAttr *a = xmlHasNsProp(node_of(n), (const xmlChar *)name, NULL);
+    const xmlAttr *a = xmlHasNsProp(node_of(n), (const xmlChar *)name, nullptr);
 
-    return a == NULL ? NULL : first_text(a->children);
+    return a == nullptr ? nullptr : first_text(a->children);
 }
 
 const char *
@@ -210,19 +209,19 @@ xml_attribute_name(const struct xml_node *n, size_t i)
 {
     const xmlAttr *a = node_of(n)->properties;
 
-    for (; a != NULL && i > 0; i--) {
+    for (; a != nullptr && i > 0; i--) {
         a = a->next;
     }
-    return a == NULL ? NULL : (const char *)a->name;
+    return a == nullptr ? nullptr : (const char *)a->name;
 }
 
 const struct xml_node *
 xml_parent(const struct xml_node *n)
 {
-    const xmlNode *parent = n == NULL ? NULL : node_of(n)->parent;
+    const xmlNode *parent = n == nullptr ? nullptr : node_of(n)->parent;
 
-    return parent == NULL || parent->type != XML_ELEMENT_NODE ? NULL
-                                                              : (const struct xml_node *)parent;
+    return parent == nullptr || parent->type != XML_ELEMENT_NODE ? nullptr
+                                                                 : (const struct xml_node *)parent;
 }
 
 bool
@@ -230,16 +229,17 @@ xml_is(const struct xml_node *n, const char *path, const char *text)
 {
     const char *found = xml_text(n, path);
 
-    return found != NULL && strcmp(found, text) == 0;
+    return found != nullptr && strcmp(found, text) == 0;
 }
 
 const struct xml_node **
 xml_select_all(const struct xml_node *n, const char *format, ...)
 {
-    xmlXPathContextPtr context = must_have(xmlXPathNewContext(n == NULL ? NULL : node_of(n)->doc));
-    OCF_FREE char *path = NULL;
-    xmlXPathObjectPtr found = NULL;
-    const struct xml_node **ret = NULL;
+    xmlXPathContextPtr context =
+        must_have(xmlXPathNewContext(n == nullptr ? nullptr : node_of(n)->doc));
+    OCF_FREE char *path = nullptr;
+    xmlXPathObjectPtr found = nullptr;
+    const struct xml_node **ret = nullptr;
     int n_found = 0;
     va_list args;
 
@@ -252,7 +252,7 @@ xml_select_all(const struct xml_node *n, const char *format, ...)
     if (context->lastError.code == XML_ERR_NO_MEMORY) {
         no_memory();
     }
-    n_found = found == NULL ? 0 : xmlXPathNodeSetGetLength(found->nodesetval);
+    n_found = found == nullptr ? 0 : xmlXPathNodeSetGetLength(found->nodesetval);
     ret = NEW(const struct xml_node *, (size_t)n_found + 1);
     for (int i = 0; i < n_found; i++) {
         ret[i] = (const struct xml_node *)found->nodesetval->nodeTab[i];
@@ -281,7 +281,8 @@ xml_line(const struct xml_node *n)
 size_t
 xml_malformed_line(const char *text)
 {
-    xmlParserCtxtPtr parser = must_have(xmlCreatePushParserCtxt(NULL, NULL, NULL, 0, NULL));
+    xmlParserCtxtPtr parser =
+        must_have(xmlCreatePushParserCtxt(nullptr, nullptr, nullptr, 0, nullptr));
     size_t line = 0;
 
     (void)xmlCtxtUseOptions(parser, PARSE_OPTIONS);
@@ -291,7 +292,7 @@ xml_malformed_line(const char *text)
         if (xmlParseChunk(parser, text, (int)len, len == 0) != 0) {
             const xmlError *error = xmlCtxtGetLastError(parser);
 
-            line = error != NULL && error->line > 0 ? (size_t)error->line : 1;
+            line = error != nullptr && error->line > 0 ? (size_t)error->line : 1;
         }
     }
     xmlFreeDoc(parser->myDoc);
@@ -303,7 +304,7 @@ bool
 xml_is_xpath(const char *text)
 {
     xmlXPathCompExprPtr compiled = xmlXPathCompile((const xmlChar *)text);
-    bool is_valid = compiled != NULL;
+    bool is_valid = compiled != nullptr;
 
     xmlXPathFreeCompExpr(compiled);
     return is_valid;
@@ -318,7 +319,7 @@ xml_duplicate(const struct xml_node *n)
 const struct xml_node *
 xml_add_element(const struct xml_node *parent, const char *name)
 {
-    return must_have(xmlNewChild(node_of(parent), NULL, (const xmlChar *)name, NULL));
+    return must_have(xmlNewChild(node_of(parent), nullptr, (const xmlChar *)name, nullptr));
 }
 
 const struct xml_node *
@@ -327,8 +328,8 @@ xml_insert_copy(const struct xml_node *parent, const struct xml_node *before,
 {
     xmlNodePtr copy = must_have(xmlDocCopyNode(node_of(n), node_of(parent)->doc, 1));
 
-    return must_have(before != NULL ? xmlAddPrevSibling(node_of(before), copy)
-                                    : xmlAddChild(node_of(parent), copy));
+    return must_have(before != nullptr ? xmlAddPrevSibling(node_of(before), copy)
+                                       : xmlAddChild(node_of(parent), copy));
 }
 
 void
@@ -341,7 +342,7 @@ xml_remove(const struct xml_node *n)
 void
 xml_set_attribute(const struct xml_node *n, const char *name, const char *value)
 {
-    if (n != NULL) {
+    if (n != nullptr) {
         (void)must_have(xmlSetProp(node_of(n), (const xmlChar *)name, (const xmlChar *)value));
     }
 }

@@ -16,7 +16,7 @@ struct xml_node;     /* an element; valid until the document is freed */
  * Maximum number of nodes in a document. Each element, text and attribute is a node. A node takes
  * more than a hundred bytes of memory, even if it is only a few bytes long in the XML source.
  */
-#define XML_NODES_MAX 150000
+constexpr int XML_NODES_MAX = 150000;
 
 /*!
  * \brief An upper limit for the number of nodes that the parsed document will have

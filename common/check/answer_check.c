@@ -10,17 +10,17 @@
 #include <stdio.h>
 
 /* A route of EC2 may need some seconds, and a busy server too. */
-#define PATIENT_MS 8000
+constexpr int PATIENT_MS = 8000;
 /* For a path that has never worked, which would otherwise hold up a monitor every minute. */
-#define BRIEF_MS   2500
-#define PAUSE_MS   1000
-#define RESOLVE_MS 2000
+constexpr int BRIEF_MS = 2500;
+constexpr int PAUSE_MS = 1000;
+constexpr int RESOLVE_MS = 2000;
 
 #define AGAIN_S       "60"
 #define AGAIN_FAULT_S "15"
 
 /* How exactly the node knows when the service last ran here, if it then loses its power. */
-#define RAN_S 300
+constexpr int RAN_S = 300;
 
 #define LOOPBACK MEMORY_PATH "loopback"
 #define NO_LOGIN "postgresql-logs-login"
@@ -28,16 +28,16 @@
 bool
 service_node_address(const char *node, struct deadline d, struct addr *ret)
 {
-    OCF_CLEANUP(cluster_nodes_done) struct cluster_nodes nodes = {0};
-    struct err ignored = {0};
+    OCF_CLEANUP(cluster_nodes_done) struct cluster_nodes nodes = {};
+    struct err ignored = {};
     const struct cluster_node *found = cluster_nodes_read(cib_deadline(d), &nodes, &ignored) < 0
-                                           ? NULL
+                                           ? nullptr
                                            : cluster_nodes_find(&nodes, node);
 
-    if (found != NULL && found->n_addresses > 0) {
+    if (found != nullptr && found->n_addresses > 0) {
         *ret = found->addresses[0];
     }
-    return found != NULL && found->n_addresses > 0;
+    return found != nullptr && found->n_addresses > 0;
 }
 
 bool
@@ -58,11 +58,11 @@ is_active_here(const struct service_check *x)
 static bool
 resolve(const char *name, struct deadline d, struct addr *ret)
 {
-    const char *const argv[] = {"getent", "ahosts", "--", name, NULL};
+    const char *const argv[] = {"getent", "ahosts", "--", name, nullptr};
     OCF_BUF struct buf output = BUF_INIT(CIB_OUTPUT_MAX);
     char first[ADDR_TEXT_MAX] = "";
 
-    return program_run(argv, NULL, deadline_cap(d, RESOLVE_MS), &output, NULL) == 0 &&
+    return program_run(argv, nullptr, deadline_cap(d, RESOLVE_MS), &output, nullptr) == 0 &&
            sscanf(buf_str(&output), "%45s", first) == 1 && addr_parse(first, ret);
 }
 
@@ -70,8 +70,8 @@ resolve(const char *name, struct deadline d, struct addr *ret)
 static bool
 is_of_standby(const struct service_check *x, const struct addr *a)
 {
-    OCF_CLEANUP(cluster_nodes_done) struct cluster_nodes nodes = {0};
-    struct err ignored = {0};
+    OCF_CLEANUP(cluster_nodes_done) struct cluster_nodes nodes = {};
+    struct err ignored = {};
 
     if (cluster_nodes_read(cib_deadline(x->deadline), &nodes, &ignored) < 0) {
         return true;
@@ -88,7 +88,7 @@ is_of_standby(const struct service_check *x, const struct addr *a)
 static enum ask_result
 find_address(const struct service_check *x, struct addr *ret)
 {
-    struct err ignored = {0};
+    struct err ignored = {};
 
     if (!addr_parse(x->entrance.host, ret)) {
         if (x->entrance.host[0] == '\0' || is_active_here(x)) {
@@ -98,8 +98,8 @@ find_address(const struct service_check *x, struct addr *ret)
             return ASK_SILENT;
         }
     }
-    return is_active_here(x) || netif_has_addr(ret, 0, NULL, &ignored) == 0 ? ASK_ANSWERED
-                                                                            : ASK_NOT_SENT;
+    return is_active_here(x) || netif_has_addr(ret, 0, nullptr, &ignored) == 0 ? ASK_ANSWERED
+                                                                               : ASK_NOT_SENT;
 }
 
 /* --- the question --- */
@@ -120,10 +120,10 @@ ask_twice(const struct question *q, struct deadline d)
 static bool
 has_backlog(uint16_t port)
 {
-    OCF_LISTENERS struct listeners all = {0};
+    OCF_LISTENERS struct listeners all = {};
     bool has_one = false;
 
-    (void)!listeners_find(port, &all, NULL);
+    (void)!listeners_find(port, &all, nullptr);
     for (size_t i = 0; i < all.n; i++) {
         has_one = has_one || all.items[i].backlog > 0;
     }
@@ -133,8 +133,8 @@ has_backlog(uint16_t port)
 static bool
 has_only_loopback(uint16_t port)
 {
-    OCF_LISTENERS struct listeners all = {0};
-    bool is_so = listeners_find(port, &all, NULL) == 0 && all.n > 0;
+    OCF_LISTENERS struct listeners all = {};
+    bool is_so = listeners_find(port, &all, nullptr) == 0 && all.n > 0;
 
     for (size_t i = 0; i < all.n; i++) {
         is_so = is_so && service_is_loopback(ADDR_TEXT(&all.items[i].address));
@@ -159,9 +159,9 @@ remember_loopback(const struct service_check *x, enum ask_result result, const s
 static bool
 is_hopeless(const struct service_check *x)
 {
-    const struct finding *f = report_fact(x->before, "answer", NULL);
+    const struct finding *f = report_fact(x->before, "answer", nullptr);
 
-    return f != NULL && !x->before->is_due && !answer_is_fault(f) &&
+    return f != nullptr && !x->before->is_due && !answer_is_fault(f) &&
            ask_result_of(finding_get(f, "value")) != ASK_ANSWERED;
 }
 
@@ -200,7 +200,7 @@ add_answer(const struct service_check *x, struct findings *ret)
                          .avoids_login = node_memory_get(x->memory, x->service, NO_LOGIN) != 0};
     struct answer a = {.result = find_address(x, &q.address)};
     bool is_brief = is_hopeless(x);
-    struct finding *f = NULL;
+    struct finding *f = nullptr;
 
     if (a.result == ASK_ANSWERED) {
         a = ask_twice(&q, deadline_cap(x->deadline, is_brief ? BRIEF_MS : PATIENT_MS));
@@ -251,12 +251,12 @@ answer_is_fault(const struct finding *fact)
 static void
 add_listeners(const struct service_check *x, uint16_t port, struct findings *ret)
 {
-    OCF_LISTENERS struct listeners all = {0};
+    OCF_LISTENERS struct listeners all = {};
     OCF_BUF struct buf addresses = BUF_INIT(CIB_OUTPUT_MAX);
     char was_free[32];
     bool is_own = false;
 
-    if (port == 0 || listeners_find(port, &all, NULL) < 0) {
+    if (port == 0 || listeners_find(port, &all, nullptr) < 0) {
         return;
     }
     for (size_t i = 0; i < all.n; i++) {
@@ -275,8 +275,8 @@ add_listeners(const struct service_check *x, uint16_t port, struct findings *ret
 static void
 add_last_run(const struct service_check *x, struct findings *ret)
 {
-    const struct finding *before = report_fact(x->before, "ran", NULL);
-    bool was_active = before != NULL && finding_get(before, "runs")[0] != '\0';
+    const struct finding *before = report_fact(x->before, "ran", nullptr);
+    bool was_active = before != nullptr && finding_get(before, "runs")[0] != '\0';
     uint64_t now_s = (uint64_t)deadline_wall_s(x->deadline);
     uint64_t ran_s = node_memory_get(x->memory, x->service, "ran");
 

@@ -10,19 +10,19 @@
 #include <stdio.h>
 #include <sys/param.h>
 
-#define PAGE_MAX   (1024 * 1024) /* the rest of a page is not read */
-#define PACKET_MAX 1024
-#define CONNECT_MS 1500 /* to find out why a request of libcurl has failed */
+constexpr int PAGE_MAX = 1024 * 1024; /* the rest of a page is not read */
+constexpr int PACKET_MAX = 1024;
+constexpr int CONNECT_MS = 1500; /* to find out why a request of libcurl has failed */
 
 #define LOGIN "ocf-aws"
 
 /* The bytes of a string literal, without its NUL. */
 #define BYTES(literal) (literal), (sizeof(literal) - 1)
 
-static const char *const names[] = {
-    [ASK_NOT_SENT] = "not-sent", [ASK_SILENT] = "silent",         [ASK_REFUSED] = "refused",
-    [ASK_NO_REPLY] = "no-reply", [ASK_UNEXPECTED] = "unexpected", [ASK_FAILING] = "failing",
-    [ASK_ANSWERED] = "answered"};
+static const char *const names[] = {[ASK_NOT_SENT] = "not-sent",     [ASK_SILENT] = "silent",
+                                    [ASK_REFUSED] = "refused",       [ASK_NO_REPLY] = "no-reply",
+                                    [ASK_UNEXPECTED] = "unexpected", [ASK_FAILING] = "failing",
+                                    [ASK_ANSWERED] = "answered"};
 
 const char *
 ask_result_name(enum ask_result result)
@@ -44,7 +44,7 @@ ask_result_of(const char *name)
 const char *
 ask_place(const char *host, uint16_t port, char ret[PLACE_MAX])
 {
-    (void)snprintf(ret, PLACE_MAX, strchr(host, ':') == NULL ? "%s:%u" : "[%s]:%u", host, port);
+    (void)snprintf(ret, PLACE_MAX, strchr(host, ':') == nullptr ? "%s:%u" : "[%s]:%u", host, port);
     return ret;
 }
 
@@ -74,7 +74,7 @@ await(struct talk *t, short events, enum ask_result at_timeout)
 static enum ask_result
 result_of_error(int fd, int error)
 {
-    struct msghdr queued = {0};
+    struct msghdr queued = {};
 
     return error == ECONNREFUSED && recvmsg(fd, &queued, MSG_ERRQUEUE) < 0 ? ASK_REFUSED
                                                                            : ASK_SILENT;
@@ -281,7 +281,7 @@ ask_nfs(struct talk *t)
 bool
 ask_omits_query(const char *url)
 {
-    return url != NULL && url[strcspn(url, "?#")] == '?';
+    return url != nullptr && url[strcspn(url, "?#")] == '?';
 }
 
 /*
@@ -295,21 +295,22 @@ ask_http(const struct question *q, struct deadline d)
     uint64_t left_ms = deadline_left_ms(d);
     char root[PLACE_MAX + sizeof("https:///")];
     /* A query may hold a token. The local check may send that, but this crosses the network. */
-    OCF_FREE char *page = q->url == NULL ? NULL : must_have(strndup(q->url, strcspn(q->url, "?#")));
+    OCF_FREE char *page =
+        q->url == nullptr ? nullptr : must_have(strndup(q->url, strcspn(q->url, "?#")));
     OCF_CLEANUP(http_exchange_done)
     struct http_exchange x = {.request = {.method = "GET",
-                                          .url = page == NULL ? root : page,
+                                          .url = page == nullptr ? root : page,
                                           .local_server = place,
                                           .direct = true,
                                           .max_answer = PAGE_MAX,
                                           .attempt_ms = left_ms - MIN(CONNECT_MS, left_ms / 2)}};
-    struct answer a = {0};
+    struct answer a = {};
     struct http_transport http;
-    struct err e = {0};
+    struct err e = {};
     int rc = 0;
 
     (void)snprintf(root, sizeof(root), "%s://%s/", protocol_name(q->protocol), place);
-    if (http_open(&(struct http_options){0}, &http, &e) < 0) {
+    if (http_open(&(struct http_options){}, &http, &e) < 0) {
         return a;
     }
     rc = http.send(http.arg, (struct http_exchange *const[]){&x}, 1, d);

@@ -21,15 +21,15 @@ void
 check_all(const char *resource, struct aws_client *client, struct deadline d, struct findings *ret)
 {
     const struct watchdog_node node = watchdog_node_read("/etc");
-    OCF_CIB struct cib c = {0};
-    struct quorum quorum = {0};
+    OCF_CIB struct cib c = {};
+    struct quorum quorum = {};
     size_t n_before = ret->n;
-    struct err e = {0};
+    struct err e = {};
 
     /* If the agent is run by hand, this host may not be running a cluster. */
     if (cib_read(d, &c, &e) < 0) {
         log_info(NOT_CHECKED, e.text);
-        watchdog_check(&(struct cib){0}, &node, ret);
+        watchdog_check(&(struct cib){}, &node, ret);
         return;
     }
     quorum = quorum_read(d);
@@ -42,14 +42,13 @@ check_all(const char *resource, struct aws_client *client, struct deadline d, st
 }
 
 void
-check_resource_alone(const char *resource, struct aws_client *client, struct deadline d,
+check_resource_alone(const char *resource, struct aws_client *, struct deadline d,
                      struct findings *ret)
 {
-    OCF_CIB struct cib c = {0};
+    OCF_CIB struct cib c = {};
     size_t n_before = ret->n;
-    struct err e = {0};
+    struct err e = {};
 
-    (void)client;
     if (cib_read(d, &c, &e) < 0) {
         log_info(NOT_CHECKED, e.text);
         return;

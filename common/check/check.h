@@ -3,9 +3,9 @@
 #define OCF_AWS_CHECK_H
 
 #include "aws/client.h"
-#include "check/finding.h"
 #include "cluster/cib.h"
 #include "cluster/quorum.h"
+#include "findings/finding.h"
 
 /* Rules for the configuration of a cluster. Each appends its findings to `ret`. */
 

@@ -32,12 +32,12 @@ device_for(const struct cib *c, const struct xml_node *const *devices, const cha
 {
     char plug[AWS_ID_MAX];
 
-    for (size_t i = 0; devices[i] != NULL; i++) {
+    for (size_t i = 0; devices[i] != nullptr; i++) {
         if (fence_device_is_for(devices[i], node, plug) && !resource_is_disabled(c, devices[i])) {
             return devices[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static uint64_t
@@ -63,12 +63,12 @@ has_priority_delay(const struct cib *c)
     OCF_FREE const struct xml_node **all = resource_primitives(c->resources);
     bool counts =
         xml_select(c->resources,
-                   ".//primitive[not(@class='stonith' or @type='instance-health')]") == NULL;
+                   ".//primitive[not(@class='stonith' or @type='instance-health')]") == nullptr;
 
-    for (size_t i = 0; all[i] != NULL; i++) {
+    for (size_t i = 0; all[i] != nullptr; i++) {
         counts = counts || cib_score(resource_meta(c, all[i], "priority")) > 0;
     }
-    return counts && cib_duration_ms(cib_property(c, "priority-fencing-delay", NULL)) > 0;
+    return counts && cib_duration_ms(cib_property(c, "priority-fencing-delay", nullptr)) > 0;
 }
 
 /* Unless their delays differ, two nodes that lose contact may fence each other at the same time. */
@@ -84,7 +84,7 @@ check_delay(const struct cib *c, const struct xml_node *const *devices, struct f
     const char *longer = recommended_fencing_delay;
     char delay[2 * CLUSTER_NODE_NAME_MAX + 16];
 
-    if (other[0] == '\0' || of_one == NULL || of_other == NULL || has_priority_delay(c) ||
+    if (other[0] == '\0' || of_one == nullptr || of_other == nullptr || has_priority_delay(c) ||
         fixed_delay_ms(of_one, one) != fixed_delay_ms(of_other, other) ||
         has_random_delay(of_one, one) || has_random_delay(of_other, other)) {
         return;
@@ -108,10 +108,10 @@ check_disabled(const struct cib *c, const struct xml_node *const *devices,
 {
     char plug[AWS_ID_MAX];
 
-    for (const struct xml_node *n = xml_first(c->nodes); n != NULL; n = xml_next(n)) {
+    for (const struct xml_node *n = xml_first(c->nodes); n != nullptr; n = xml_next(n)) {
         const char *node = cib_attribute(n, "uname");
 
-        if (fence_device_is_for(device, node, plug) && device_for(c, devices, node) == NULL) {
+        if (fence_device_is_for(device, node, plug) && device_for(c, devices, node) == nullptr) {
             FINDING(ret, "fence-device-disabled", "device", resource_id(device), "node", node);
         }
     }
@@ -124,16 +124,16 @@ check_fencing(const struct cib *c, const struct quorum *quorum, struct findings 
     const char *enabled = cib_property_name(c, "fencing-enabled", "stonith-enabled");
     const char *attempts = cib_property_name(c, "fencing-max-attempts", "stonith-max-attempts");
 
-    if (!cib_boolean(cib_property(c, enabled, NULL), true)) {
+    if (!cib_boolean(cib_property(c, enabled, nullptr), true)) {
         FINDING(ret, "fencing-disabled", "property", enabled);
     }
-    if (devices[0] == NULL) {
+    if (devices[0] == nullptr) {
         if (!watchdog_is_used(c)) {
             FINDING(ret, "no-fence-device");
         }
         return;
     }
-    for (size_t i = 0; devices[i] != NULL; i++) {
+    for (size_t i = 0; devices[i] != nullptr; i++) {
         if (cib_is_for_ec2(devices[i]) && !watchdog_has_next_level(c, devices[i])) {
             check_time(c, devices[i], ret);
         }
@@ -141,7 +141,7 @@ check_fencing(const struct cib *c, const struct quorum *quorum, struct findings 
             check_disabled(c, devices, devices[i], ret);
         }
     }
-    if (cib_score(cib_property(c, attempts, NULL)) != CIB_INFINITY) {
+    if (cib_score(cib_property(c, attempts, nullptr)) != CIB_INFINITY) {
         FINDING(ret, "fencing-gives-up", "property", attempts);
     }
     if (quorum->has_two_nodes) {
@@ -156,7 +156,7 @@ check_quorum(const struct cib *c, const struct quorum *quorum, struct findings *
         FINDING(ret, "quorum-ignored");
     }
     /* The CIB learns of a new node later than Corosync. */
-    if (xml_select(c->root, "nodes[count(node) = 2]") != NULL && quorum->is_known &&
+    if (xml_select(c->root, "nodes[count(node) = 2]") != nullptr && quorum->is_known &&
         quorum->expected <= 2 && !watchdog_is_used(c) && !quorum->has_two_nodes &&
         !quorum->has_device) {
         FINDING(ret, "two-node-missing");

@@ -84,24 +84,24 @@ has_program(const char *id)
 void
 database_programs_check(const struct xml_node *resource, struct deadline d, struct findings *ret)
 {
-    static const char *const argv[] = {DATABASE_PROGRAM, "missing-programs", NULL};
+    static const char *const argv[] = {DATABASE_PROGRAM, "missing-programs", nullptr};
     OCF_BUF struct buf answer = BUF_INIT(CIB_OUTPUT_MAX);
-    struct err e = {0};
+    struct err e = {};
     const char *id = resource_id(resource);
-    char *rest = NULL;
+    char *rest = nullptr;
     int rc = 0;
 
     if (!has_program(id)) {
         return;
     }
-    rc = program_run(argv, NULL, cib_deadline(deadline_cap(d, DATABASE_LIMIT_MS)), &answer, &e);
+    rc = program_run(argv, nullptr, cib_deadline(deadline_cap(d, DATABASE_LIMIT_MS)), &answer, &e);
     rest = answer.data;
     if (rc != 0) {
         FINDING(ret, "programs-not-checked", "resource", id, "error",
                 rc < 0 ? e.text : strsep(&rest, "\n"));
         return;
     }
-    while (rest != NULL && rest[0] != '\0') {
+    while (rest != nullptr && rest[0] != '\0') {
         FINDING(ret, "program-missing", "resource", id, "program", strsep(&rest, "\n"));
     }
 }
@@ -110,10 +110,11 @@ database_programs_check(const struct xml_node *resource, struct deadline d, stru
 static void
 ask_program(const char *command, struct deadline d, char line[MESSAGE_MAX], struct findings *ret)
 {
-    const char *const argv[] = {DATABASE_PROGRAM, command, NULL};
+    const char *const argv[] = {DATABASE_PROGRAM, command, nullptr};
     OCF_BUF struct buf answer = BUF_INIT(CIB_OUTPUT_MAX);
-    struct err e = {0};
-    int rc = program_run(argv, NULL, cib_deadline(deadline_cap(d, DATABASE_LIMIT_MS)), &answer, &e);
+    struct err e = {};
+    int rc =
+        program_run(argv, nullptr, cib_deadline(deadline_cap(d, DATABASE_LIMIT_MS)), &answer, &e);
     const char *text = buf_str(&answer);
 
     (void)snprintf(line, MESSAGE_MAX, "%.*s", (int)strcspn(text, "\n"), text);
@@ -145,7 +146,7 @@ check_role(const struct cib *c, const char *id, const char *active, struct deadl
 
     ask_program("check-role", d, line, ret);
     if (strncmp(line, unusable, strlen(unusable)) == 0) {
-        for (const struct xml_node *n = xml_first(c->nodes); n != NULL; n = xml_next(n)) {
+        for (const struct xml_node *n = xml_first(c->nodes); n != nullptr; n = xml_next(n)) {
             if (!cib_is(n, "uname", active)) {
                 FINDING(ret, "replication-role-broken", "resource", id, "node",
                         cib_attribute(n, "uname"), "error", line + strlen(unusable));
@@ -173,25 +174,25 @@ check_configuration(const struct cib *c, const struct xml_node *resource, const 
 {
     const char *id = resource_id(resource);
     OCF_BUF struct buf answer = BUF_INIT(CIB_OUTPUT_MAX);
-    struct err e = {0};
+    struct err e = {};
 
     if (database_query(c, resource, ACCESS_QUERY, d, &answer, &e) < 0) {
         FINDING(ret, "database-not-asked", "resource", id, "error", e.text);
         return;
     }
-    if (strstr(buf_str(&answer), "open,") != NULL) {
+    if (strstr(buf_str(&answer), "open,") != nullptr) {
         FINDING(ret, "replication-open", "resource", id);
     }
-    if (strstr(buf_str(&answer), "plain,") != NULL && resource_find(c, "db-copy") != NULL) {
+    if (strstr(buf_str(&answer), "plain,") != nullptr && resource_find(c, "db-copy") != nullptr) {
         FINDING(ret, "replication-unencrypted", "resource", id);
     }
     /* The agent pgsql empties the setting itself, and then promotes no standby. */
-    if (strstr(buf_str(&answer), "overridden,") != NULL ||
-        (strstr(buf_str(&answer), "asynchronous,") != NULL &&
+    if (strstr(buf_str(&answer), "overridden,") != nullptr ||
+        (strstr(buf_str(&answer), "asynchronous,") != nullptr &&
          resource_has_type(c, resource, "pgsqlms"))) {
         FINDING(ret, "standby-names-overridden", "resource", id, "database", node);
     }
-    if (strstr(buf_str(&answer), "unlimited,") != NULL) {
+    if (strstr(buf_str(&answer), "unlimited,") != nullptr) {
         FINDING(ret, "restore-command-unlimited", "resource", id, "database", node);
     }
 }
@@ -203,7 +204,7 @@ check_replication(const struct cib *c, const struct xml_node *resource, const ch
     const char *id = resource_id(resource);
     const char *port = resource_parameter(c, resource, "pgport", "5432");
     OCF_BUF struct buf answer = BUF_INIT(CIB_OUTPUT_MAX);
-    struct err e = {0};
+    struct err e = {};
 
     /* A passive node of two regions is compared by take-over. */
     if (has_program(id) && access(PASSIVE, F_OK) != 0) {
@@ -220,18 +221,18 @@ check_replication(const struct cib *c, const struct xml_node *resource, const ch
             check_role(c, id, node, d, ret);
         }
     }
-    if (strstr(buf_str(&answer), "waiting,") != NULL) {
+    if (strstr(buf_str(&answer), "waiting,") != nullptr) {
         FINDING(ret, "commits-wait", "resource", id, "port", port);
-    } else if (strstr(buf_str(&answer), "flowing,") != NULL) {
+    } else if (strstr(buf_str(&answer), "flowing,") != nullptr) {
         FINDING(ret, "passed", "resource", id, "what", "commits do not wait");
     } else {
         return;
     }
-    for (const struct xml_node *n = xml_first(c->nodes); n != NULL; n = xml_next(n)) {
+    for (const struct xml_node *n = xml_first(c->nodes); n != nullptr; n = xml_next(n)) {
         char name[MESSAGE_MAX];
 
         (void)snprintf(name, sizeof(name), ",%s,", cib_attribute(n, "uname"));
-        if (!cib_is(n, "uname", node) && strcasestr(buf_str(&answer), name) == NULL) {
+        if (!cib_is(n, "uname", node) && strcasestr(buf_str(&answer), name) == nullptr) {
             FINDING(ret, "standby-not-replicating", "resource", id, "node",
                     cib_attribute(n, "uname"), "port", port);
         }

@@ -2,8 +2,8 @@
 #ifndef OCF_AWS_DATABASE_H
 #define OCF_AWS_DATABASE_H
 
-#include "check/finding.h"
 #include "cluster/cib.h"
+#include "findings/finding.h"
 
 /*
  * For the files database*.c only. Each node asks its own PostgreSQL. What must be compared with
@@ -19,9 +19,9 @@
  * one
  */
 
-#define DATABASE_PROGRAM  "/usr/libexec/ocf-aws/postgresql"
-#define DATABASE_LIMIT_MS 5000
-#define DATABASE_COLUMNS  6
+#define DATABASE_PROGRAM "/usr/libexec/ocf-aws/postgresql"
+constexpr int DATABASE_LIMIT_MS = 5000;
+constexpr int DATABASE_COLUMNS = 6;
 
 /* A standby replays only while none of these is lower than on the active node. */
 #define DATABASE_LIMITS                                                                            \
@@ -30,8 +30,6 @@
 
 /* Without one of these, a crash or a failover can lose a commit. */
 #define DATABASE_GUARDS "synchronous_commit|fsync|full_page_writes"
-
-/* --- on each node --- */
 
 struct database {
     const struct cib *cib;
@@ -60,35 +58,11 @@ void database_timelines_check(const struct database *db, struct findings *ret);
 /*! \brief Report errors in the configuration files, and list settings and access rules. */
 void database_facts_list(const struct database *db, struct findings *ret);
 
-/* --- on the node that shows the status --- */
-
-struct database_pair {
-    const char *resource;
-    const char *active;
-    const char *standby;
-    const struct findings *of_active; /* facts */
-    const struct findings *of_standby;
-    const struct findings *of_all;
-    const char *addresses; /* of the service, with spaces between */
-};
-
 /*! \brief Return the first fact of a kind, with this name unless it is NULL; or NULL. */
 const struct finding *database_fact(const struct findings *facts, const char *kind,
                                     const char *name);
 
 /*! \brief Whether a finding is a fact of a kind. */
 bool database_is_fact(const struct finding *f, const char *kind);
-
-/*! \brief Report the limits that keep a standby from replaying. Returns whether there is one. */
-bool database_limits_compare(const struct database_pair *p, struct findings *ret);
-
-/*! \brief Report the other settings that differ. */
-void database_settings_compare(const struct database_pair *p, struct findings *ret);
-
-/*! \brief Return the setting that would keep clients out after a restart, or NULL. */
-const char *database_closing_setting(const struct findings *facts, const char *addresses);
-
-/*! \brief Report the first difference in pg_hba.conf or pg_ident.conf, the worse kind first. */
-void database_rules_compare(const struct database_pair *p, struct findings *ret);
 
 #endif

@@ -137,22 +137,22 @@ add_rows(const struct database *db, const char *query, struct findings *ret, str
 static int
 add_addresses(const struct database *db, struct findings *ret, struct err *e)
 {
-    struct ifaddrs *all = NULL;
+    struct ifaddrs *all = nullptr;
 
     if (getifaddrs(&all) < 0) {
         return err_set(e, ERR_SYSTEM, "cannot list the addresses of this node: %s",
                        strerror(errno));
     }
-    for (const struct ifaddrs *a = all; a != NULL; a = a->ifa_next) {
+    for (const struct ifaddrs *a = all; a != nullptr; a = a->ifa_next) {
         char text[NI_MAXHOST];
 
         /* An address with a scope is link-local. */
-        if (a->ifa_addr != NULL && (a->ifa_flags & IFF_LOOPBACK) == 0 &&
+        if (a->ifa_addr != nullptr && (a->ifa_flags & IFF_LOOPBACK) == 0 &&
             getnameinfo(a->ifa_addr,
                         a->ifa_addr->sa_family == AF_INET ? sizeof(struct sockaddr_in)
                                                           : sizeof(struct sockaddr_in6),
-                        text, sizeof(text), NULL, 0, NI_NUMERICHOST) == 0 &&
-            strchr(text, '%') == NULL) {
+                        text, sizeof(text), nullptr, 0, NI_NUMERICHOST) == 0 &&
+            strchr(text, '%') == nullptr) {
             FINDING(ret, "fact", "kind", "database-address", "name", text, "value", "", "resource",
                     resource_id(db->resource));
         }
@@ -179,7 +179,7 @@ list(const struct database *db, struct findings *ret, struct err *e)
 void
 database_facts_list(const struct database *db, struct findings *ret)
 {
-    struct err e = {0};
+    struct err e = {};
 
     if (list(db, ret, &e) < 0) {
         FINDING(ret, "database-files-unread", "resource", resource_id(db->resource), "database",
@@ -200,9 +200,9 @@ database_fact(const struct findings *facts, const char *kind, const char *name)
         const struct finding *f = &facts->items[i];
 
         if (database_is_fact(f, kind) &&
-            (name == NULL || strcmp(finding_get(f, "name"), name) == 0)) {
+            (name == nullptr || strcmp(finding_get(f, "name"), name) == 0)) {
             return f;
         }
     }
-    return NULL;
+    return nullptr;
 }

@@ -18,7 +18,8 @@ find_psql(const struct cib *c, const struct xml_node *r, char ret[PATH_MAX])
     const char *directory = resource_parameter(c, r, "bindir", pgctl);
     const char *end = directory == pgctl ? strrchr(pgctl, '/') : strchr(directory, '\0');
 
-    (void)snprintf(ret, PATH_MAX, "%.*s/psql", end == NULL ? 0 : (int)(end - directory), directory);
+    (void)snprintf(ret, PATH_MAX, "%.*s/psql", end == nullptr ? 0 : (int)(end - directory),
+                   directory);
     if (access(ret, X_OK) != 0) {
         (void)snprintf(ret, PATH_MAX, "psql");
     }
@@ -58,7 +59,7 @@ database_query(const struct cib *c, const struct xml_node *r, const char *query,
                                 "--port",    resource_parameter(c, r, "pgport", "5432"),
                                 "--dbname",  resource_parameter(c, r, "pgdb", "template1"),
                                 "--command", query,
-                                NULL};
+                                nullptr};
     int rc = 0;
 
     (void)snprintf(peer, sizeof(peer), "PGREQUIREPEER=%s", user);
@@ -69,7 +70,7 @@ database_query(const struct cib *c, const struct xml_node *r, const char *query,
     if (!is_paf && psql[0] == '/' && access(DATABASE_PROGRAM "-query", X_OK) == 0) {
         (void)snprintf(psql, sizeof(psql), DATABASE_PROGRAM "-query");
     }
-    rc = program_run(argv, NULL, cib_deadline(deadline_cap(d, DATABASE_LIMIT_MS)), ret, e);
+    rc = program_run(argv, nullptr, cib_deadline(deadline_cap(d, DATABASE_LIMIT_MS)), ret, e);
     return rc > 0 ? err_set(e, ERR_SYSTEM, "psql returned %d: %.200s", rc, buf_str(ret)) : rc;
 }
 
@@ -78,13 +79,13 @@ database_next_row(char **rest, const char *ret[DATABASE_COLUMNS])
 {
     char *line = strsep(rest, "\n");
 
-    if (line == NULL) {
+    if (line == nullptr) {
         return false;
     }
     for (size_t i = 0; i < DATABASE_COLUMNS; i++) {
         const char *field = strsep(&line, "\t");
 
-        ret[i] = field == NULL ? "" : field;
+        ret[i] = field == nullptr ? "" : field;
     }
     return true;
 }

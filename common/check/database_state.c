@@ -9,11 +9,11 @@
 #include <sys/statvfs.h>
 
 /* Queries on a standby hold up its replay for up to 30 s, unless the operator allows more. */
-#define STALL_S 45
+constexpr int STALL_S = 45;
 
 /* A promotion begins a new WAL segment, which usually has 16 MiB. */
-#define LOW_BYTES  (UINT64_C(32) << 20)
-#define FULL_BYTES (UINT64_C(1) << 20)
+constexpr uint64_t LOW_BYTES = UINT64_C(32) << 20;
+constexpr uint64_t FULL_BYTES = UINT64_C(1) << 20;
 
 /* The other queries need a superuser and PostgreSQL 11. */
 static const char access_query[] = "SELECT 'able' WHERE current_setting('is_superuser')::bool "
@@ -96,7 +96,7 @@ check_room(const struct database *db, const char *directory, bool is_standby, st
     uint64_t bytes = 0;
 
     if (statvfs(directory, &volume) < 0) {
-        struct err e = {0};
+        struct err e = {};
 
         (void)err_set(&e, ERR_SYSTEM, "%s: %s", directory, strerror(errno));
         FINDING(ret, "database-not-checked", "resource", id, "database", db->node, "error", e.text);
@@ -124,12 +124,12 @@ static void
 check_progress(const struct database *db, const char *position, const struct findings *before,
                struct findings *ret)
 {
-    const struct finding *last = database_fact(before, "database-replay", NULL);
+    const struct finding *last = database_fact(before, "database-replay", nullptr);
     const char *id = resource_id(db->resource);
     uint64_t now_s = (uint64_t)deadline_wall_s(db->deadline);
     uint64_t seen_s = now_s;
 
-    if (last != NULL && strcmp(finding_get(last, "value"), position) == 0) {
+    if (last != nullptr && strcmp(finding_get(last, "value"), position) == 0) {
         seen_s = finding_get_number(last, "seen");
     }
     FINDING(ret, "fact", "kind", "database-replay", "name", "position", "value", position,
@@ -150,7 +150,7 @@ is_stopped(const char *pid)
 
     (void)snprintf(directory, sizeof(directory), "/proc/%.20s", pid);
     return config_read_files(directory, "status", &status) &&
-           strcasestr(buf_str(&status), "State:\tT") != NULL;
+           strcasestr(buf_str(&status), "State:\tT") != nullptr;
 }
 
 /* Only the default of a role or a database has a value. */
@@ -172,7 +172,7 @@ report_rows(const struct database *db, char *rows, const struct findings *before
 {
     const char *id = resource_id(db->resource);
     const char *row[DATABASE_COLUMNS];
-    bool is_standby = rows != NULL && strstr(rows, "role\tstandby\n") != NULL;
+    bool is_standby = rows != nullptr && strstr(rows, "role\tstandby\n") != nullptr;
 
     while (database_next_row(&rows, row)) {
         if (strcmp(row[0], "role") == 0) {
@@ -207,7 +207,7 @@ ask(const struct database *db, struct buf *ret, struct err *e)
     OCF_BUF struct buf access = BUF_INIT(CIB_OUTPUT_MAX);
 
     TRY(database_query(db->cib, db->resource, access_query, db->deadline, &access, e));
-    if (strstr(buf_str(&access), "able\n") == NULL) {
+    if (strstr(buf_str(&access), "able\n") == nullptr) {
         return err_set(e, ERR_SYSTEM, "this needs a superuser and PostgreSQL 11 or later");
     }
     return database_query(db->cib, db->resource, state_query, db->deadline, ret, e);
@@ -218,14 +218,14 @@ database_state_check(const struct database *db, const struct findings *before, s
 {
     OCF_BUF struct buf answer = BUF_INIT(CIB_OUTPUT_MAX);
     const char *id = resource_id(db->resource);
-    struct err e = {0};
+    struct err e = {};
 
     if (ask(db, &answer, &e) == 0) {
         report_rows(db, answer.data, before, ret);
         return true;
     }
     /* Without postgresql-query, a full database refuses this check too. */
-    if (strstr(e.text, "too many clients") != NULL) {
+    if (strstr(e.text, "too many clients") != nullptr) {
         FINDING(ret, "database-connections-full", "resource", id);
     }
     FINDING(ret, "database-not-checked", "resource", id, "database", db->node, "error", e.text);

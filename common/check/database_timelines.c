@@ -27,10 +27,10 @@ static void
 report_saved(const struct database *db, const char *data, struct findings *ret)
 {
     char pattern[PATH_MAX];
-    glob_t found = {0};
+    glob_t found = {};
 
     (void)snprintf(pattern, sizeof(pattern), "%s-{wal-,}before-rewind-*", data);
-    if (glob(pattern, GLOB_BRACE, NULL, &found) == 0) {
+    if (glob(pattern, GLOB_BRACE, nullptr, &found) == 0) {
         FINDING(ret, "rewound-records-saved", "resource", resource_id(db->resource), "database",
                 db->node, "count", NUMBER(found.gl_pathc), "pattern", pattern);
     }

@@ -14,12 +14,12 @@
 /* Pacemaker 2.1.7 writes times into <node_state>. */
 #define FEATURE_SET_WITH_TIMES "3.18.0"
 
-#define DUMP_MAX (1024 * 1024)
+constexpr int DUMP_MAX = 1024 * 1024;
 
 /* Exit codes */
-#define DRBDADM_NO_SUCH_RESOURCE 1
-#define SHELL_NO_SUCH_PROGRAM    127
-#define TRIAL_HANDLER_WAITS      10
+constexpr int DRBDADM_NO_SUCH_RESOURCE = 1;
+constexpr int SHELL_NO_SUCH_PROGRAM = 127;
+constexpr int TRIAL_HANDLER_WAITS = 10;
 
 /*
  * Ask the installed Pacemaker, not the cluster. During an upgrade an older node leads the cluster,
@@ -28,12 +28,12 @@
 static int
 pacemaker_writes_times(struct deadline d, bool *ret, struct err *e)
 {
-    static const char *const argv[] = {"cibadmin", "--empty", NULL};
-    OCF_CLEANUP(xml_done) struct xml_document *empty = NULL;
-    const char *feature_set = NULL;
+    static const char *const argv[] = {"cibadmin", "--empty", nullptr};
+    OCF_CLEANUP(xml_done) struct xml_document *empty = nullptr;
+    const char *feature_set = nullptr;
 
     TRY(cib_ask_xml(argv, d, &empty, e));
-    feature_set = cib_attribute(xml_root(empty, NULL), "crm_feature_set");
+    feature_set = cib_attribute(xml_root(empty, nullptr), "crm_feature_set");
     if (feature_set[0] == '\0') {
         return err_set(e, ERR_MALFORMED, "cibadmin shows no crm_feature_set");
     }
@@ -61,29 +61,29 @@ read_settings(const struct cib *c, const struct xml_node *resource, struct deadl
         "exec drbdadm --dry-run --config-file \"$0\" dump-xml \"$1\" 2>/dev/null",
         resource_parameter(c, resource, "drbdconf", "/etc/drbd.conf"),
         name,
-        NULL};
+        nullptr};
     OCF_BUF struct buf output = BUF_INIT_SECRET(DUMP_MAX);
-    OCF_CLEANUP(xml_done) struct xml_document *dump = NULL;
+    OCF_CLEANUP(xml_done) struct xml_document *dump = nullptr;
     const char *command = "";
-    int rc = program_run(argv, NULL, cib_deadline(d), &output, e);
+    int rc = program_run(argv, nullptr, cib_deadline(d), &output, e);
 
     TRY(rc);
     if (rc == DRBDADM_NO_SUCH_RESOURCE || rc == SHELL_NO_SUCH_PROGRAM) {
         return 0;
     }
-    if (rc != 0 || xml_parse(buf_str(&output), output.len, &dump, NULL) < 0) {
+    if (rc != 0 || xml_parse(buf_str(&output), output.len, &dump, nullptr) < 0) {
         return err_set(e, ERR_MALFORMED, "drbdadm cannot show the disk \"%s\" (exit code %d)", name,
                        rc);
     }
     command = cib_attribute(
-        xml_select(xml_root(dump, NULL), "section[@name='handlers']/option[@name='fence-peer']"),
+        xml_select(xml_root(dump, nullptr), "section[@name='handlers']/option[@name='fence-peer']"),
         "value");
     (void)snprintf(ret->handler, PATH_MAX, "%.*s", (int)strcspn(command, " \t"), command);
     ret->lacks_secret =
-        xml_select(xml_root(dump, NULL), ".//option[@name='cram-hmac-alg']") == NULL;
+        xml_select(xml_root(dump, nullptr), ".//option[@name='cram-hmac-alg']") == nullptr;
     ret->awaits_fencing =
-        xml_select(xml_root(dump, NULL),
-                   ".//option[@name='fencing'][@value='resource-and-stonith']") != NULL;
+        xml_select(xml_root(dump, nullptr),
+                   ".//option[@name='fencing'][@value='resource-and-stonith']") != nullptr;
     xml_wipe(dump); /* it may have the shared secret */
     return 0;
 }
@@ -92,7 +92,7 @@ static int
 check_settings(const struct cib *c, const struct xml_node *resource, const char *trial,
                struct deadline d, struct findings *ret, struct err *e)
 {
-    struct settings settings = {0};
+    struct settings settings = {};
     const char *handler = settings.handler;
     bool has_times = false;
     int rc = 0;
@@ -108,8 +108,8 @@ check_settings(const struct cib *c, const struct xml_node *resource, const char 
     }
     TRY(pacemaker_writes_times(d, &has_times, e));
     if (has_times) {
-        rc = program_run((const char *const[]){trial, handler, NULL}, NULL, cib_deadline(d), NULL,
-                         e);
+        rc = program_run((const char *const[]){trial, handler, nullptr}, nullptr, cib_deadline(d),
+                         nullptr, e);
     }
     TRY(rc);
     if (rc == TRIAL_HANDLER_WAITS) {
@@ -127,11 +127,12 @@ void
 drbd_handler_check(const struct cib *c, const struct xml_node *resource, const char *trial,
                    struct deadline d, struct findings *ret)
 {
-    struct err e = {0};
+    struct err e = {};
 
     if (resource_has_type(c, resource, "drbd") &&
         check_settings(c, resource, trial, d, ret, &e) < 0) {
         finding_set_error(
-            FINDING(ret, "drbd-handler-not-checked", "resource", resource_id(resource)), NULL, &e);
+            FINDING(ret, "drbd-handler-not-checked", "resource", resource_id(resource)), nullptr,
+            &e);
     }
 }

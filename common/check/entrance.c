@@ -12,8 +12,8 @@
 #include <stdio.h>
 
 #define NGINX_CONF "/etc/nginx/nginx.conf"
-#define HTTP_PORT  80
-#define HTTPS_PORT 443
+constexpr int HTTP_PORT = 80;
+constexpr int HTTPS_PORT = 443;
 
 static const char *const protocols[] = {
     [PROTOCOL_UNKNOWN] = "",        [PROTOCOL_NONE] = "none",
@@ -31,7 +31,7 @@ protocol_name(enum protocol protocol)
 static enum protocol
 protocol_of(const char *name)
 {
-    for (size_t i = 0; name != NULL && i < ARRAY_LEN(protocols); i++) {
+    for (size_t i = 0; name != nullptr && i < ARRAY_LEN(protocols); i++) {
         if (strcmp(name, protocols[i]) == 0) {
             return (enum protocol)i;
         }
@@ -45,14 +45,14 @@ port_of(const char *text)
 {
     uint64_t port = 0;
 
-    return text != NULL && parse_number(text, &port) && port <= UINT16_MAX ? (uint16_t)port : 0;
+    return text != nullptr && parse_number(text, &port) && port <= UINT16_MAX ? (uint16_t)port : 0;
 }
 
 /* Return the port of "PORT" or "HOST:PORT". */
 static uint16_t
 port_of_place(const char *text)
 {
-    return port_of(strrchr(text, ':') == NULL ? text : strrchr(text, ':') + 1);
+    return port_of(strrchr(text, ':') == nullptr ? text : strrchr(text, ':') + 1);
 }
 
 static uint16_t
@@ -60,12 +60,12 @@ port_of_url(const char *url)
 {
     const char *host = strstr(url, "://");
     OCF_FREE char *place =
-        host == NULL ? NULL : must_have(strndup(host + 3, strcspn(host + 3, "/?#")));
+        host == nullptr ? nullptr : must_have(strndup(host + 3, strcspn(host + 3, "/?#")));
 
-    if (place == NULL) {
+    if (place == nullptr) {
         return 0;
     }
-    if (strchr(place, ':') != NULL && port_of_place(place) != 0) {
+    if (strchr(place, ':') != nullptr && port_of_place(place) != 0) {
         return port_of_place(place);
     }
     return text_begins_with(url, "https:") ? HTTPS_PORT : HTTP_PORT;
@@ -79,7 +79,7 @@ declared_port(const struct cib *c, const struct xml_node *top)
     OCF_BUF struct buf property = BUF_INIT(CIB_OUTPUT_MAX);
 
     BUF_CAT(&property, service_name_of(top), "-setup-port");
-    return given != NULL && given[0] != '\0' ? given : cib_property(c, buf_str(&property), "");
+    return given != nullptr && given[0] != '\0' ? given : cib_property(c, buf_str(&property), "");
 }
 
 static const char *
@@ -87,7 +87,7 @@ declared_protocol(const struct cib *c, const struct xml_node *top)
 {
     const char *given = resource_meta(c, top, ENTRANCE_PROTOCOL_ATTRIBUTE);
 
-    return given == NULL ? "" : given;
+    return given == nullptr ? "" : given;
 }
 
 static void
@@ -135,7 +135,7 @@ static void
 take_server(const struct cib *c, const struct service *s, struct entrance *p)
 {
     for (size_t i = s->n_members; i-- > 0 && p->protocol == PROTOCOL_UNKNOWN;) {
-        if (known_service_of(c, s->members[i])->protocol != NULL) {
+        if (known_service_of(c, s->members[i])->protocol != nullptr) {
             take_known(c, s->members[i], p);
         } else if (resource_is_generic_service(c, s->members[i])) {
             take_checks(c, s->members[i], p);
@@ -157,13 +157,13 @@ take_host(const struct cib *c, const struct service *s, const char *active, stru
         char first[ADDR_TEXT_MAX] = "";
         struct addr address;
 
-        if (!resource_has_type(c, s->members[i], "route53-record") && list != NULL &&
+        if (!resource_has_type(c, s->members[i], "route53-record") && list != nullptr &&
             sscanf(list, " %45[0-9a-fA-F.:]", first) == 1 && addr_parse(first, &address)) {
             (void)snprintf(p->host, sizeof(p->host), "%s", ADDR_TEXT(&address));
             return;
         }
     }
-    if (record != NULL && service_member_of_type(c, s, "elastic-ip") == NULL) {
+    if (record != nullptr && service_member_of_type(c, s, "elastic-ip") == nullptr) {
         (void)snprintf(p->host, sizeof(p->host), "%s", resource_parameter(c, record, "name", ""));
         p->ttl_s = cib_duration_ms(resource_parameter(c, record, "ttl", "10s")) / MS_PER_S;
     }
@@ -181,7 +181,7 @@ entrance_of(const struct cib *c, const struct service *s, const char *active)
     take_host(c, s, active, &p);
     if (declared != PROTOCOL_UNKNOWN && declared != p.protocol) {
         p.protocol = declared;
-        p.url = NULL;
+        p.url = nullptr;
     }
     return p;
 }
@@ -209,7 +209,7 @@ entrance_check(const struct cib *c, const struct service *s, struct findings *re
                 "value", protocol, "allowed",
                 "tcp, http, https, postgresql, mariadb, smb, nfs, none");
     }
-    if (port != NULL && port[0] != '\0' && port_of(port) == 0) {
+    if (port != nullptr && port[0] != '\0' && port_of(port) == 0) {
         FINDING(ret, "wrong-meta-attribute", "resource", s->id, "name", ENTRANCE_PORT_ATTRIBUTE,
                 "value", port, "allowed", "1-65535");
     }

@@ -2,14 +2,14 @@
 #ifndef OCF_AWS_ENTRANCE_H
 #define OCF_AWS_ENTRANCE_H
 
-#include "check/services.h"
+#include "findings/services.h"
 
 /* Where the clients of a service connect, and what they speak. */
 
 #define ENTRANCE_PORT_ATTRIBUTE     "aws-service-port"
 #define ENTRANCE_PROTOCOL_ATTRIBUTE "aws-service-protocol"
 
-#define ENTRANCE_HOST_MAX 256
+constexpr int ENTRANCE_HOST_MAX = 256;
 
 enum protocol {
     PROTOCOL_UNKNOWN,

@@ -9,22 +9,22 @@
 #include "base/parse.h"
 #include "base/sha256.h"
 #include "check/device_client.h"
-#include "check/finding_text.h"
 #include "cluster/cluster_copy.h"
 #include "cluster/fence_devices.h"
 #include "cluster/node_attribute.h"
 #include "cluster/node_record.h"
 #include "cluster/resources.h"
+#include "findings/finding_text.h"
 
 #include <stdio.h>
 
-#define LIMIT_MS 10000
+constexpr int LIMIT_MS = 10000;
 
 /* EC2 throttles starts early, and a failover does not need them. */
-#define START_LIMIT_MS 2000
+constexpr int START_LIMIT_MS = 2000;
 
 /* A private subnet may have no endpoint for Auto Scaling, and the other nodes need their time. */
-#define SCALING_LIMIT_MS 2000
+constexpr int SCALING_LIMIT_MS = 2000;
 
 /* The entry is "EXPIRY_TIME DIGEST". */
 #define CACHE_KEY "fencing tried"
@@ -50,7 +50,7 @@ has_device(const struct trial *t, const char *node)
 {
     char ignored[AWS_ID_MAX];
 
-    for (size_t i = 0; t->cib->devices[i] != NULL; i++) {
+    for (size_t i = 0; t->cib->devices[i] != nullptr; i++) {
         if (fence_device_is_for(t->cib->devices[i], node, ignored)) {
             return true;
         }
@@ -61,7 +61,7 @@ has_device(const struct trial *t, const char *node)
 static struct device_client *
 client_of(struct trial *t, const struct xml_node *device)
 {
-    struct device_client *new = NULL;
+    struct device_client *new = nullptr;
 
     for (size_t i = 0; i < t->n_clients; i++) {
         if (t->clients[i]->device == device) {
@@ -109,16 +109,16 @@ static void
 add_missing_device(struct trial *t, const struct cluster_node *node)
 {
     /* The remedy suggests the id "fence", but a device for other nodes may already have this id. */
-    bool is_taken = xml_select(t->cib->resources, ".//*[@id='fence']") != NULL;
+    bool is_taken = xml_select(t->cib->resources, ".//*[@id='fence']") != nullptr;
     char id[CLUSTER_NODE_NAME_MAX + 8];
 
-    for (size_t i = 0; t->cib->devices[i] != NULL; i++) {
+    for (size_t i = 0; t->cib->devices[i] != nullptr; i++) {
         const struct xml_node *device = t->cib->devices[i];
         const char *map = cib_parameter(device, "pcmk_host_map");
-        struct fence_entry entry = {0};
+        struct fence_entry entry = {};
 
         while (cib_is_for_ec2(device) && fence_entry_next(&map, &entry)) {
-            if (cluster_nodes_find(&t->nodes, entry.node) == NULL) {
+            if (cluster_nodes_find(&t->nodes, entry.node) == nullptr) {
                 set_correct_map(t, device,
                                 FINDING(t->findings, "map-names-no-node", "node", node->name,
                                         "entry", entry.node));
@@ -143,7 +143,7 @@ add_failure(struct trial *t, const struct cluster_node *node, const struct xml_n
 
     finding_set(f, "node", node->name);
     finding_set(f, "device", cib_attribute(device, "id"));
-    finding_set_error(f, NULL, e);
+    finding_set_error(f, nullptr, e);
     t->is_unanswered = t->is_unanswered || !is_refused;
 }
 
@@ -152,8 +152,8 @@ static bool
 try_stop(struct trial *t, const struct cluster_node *node, const struct xml_node *device,
          const char *id)
 {
-    struct aws_session *session = NULL;
-    struct err e = {0};
+    struct aws_session *session = nullptr;
+    struct err e = {};
     enum ec2_stop_verdict verdict =
         device_client_session(client_of(t, device), t->deadline, &session, &e) < 0
             ? EC2_STOP_UNKNOWN
@@ -178,10 +178,10 @@ try_start(struct trial *t, const struct cluster_node *node, const struct xml_nod
 {
     struct deadline d = deadline_cap(t->deadline, START_LIMIT_MS);
     const char *action = cib_parameter(device, "pcmk_reboot_action");
-    struct aws_session *session = NULL;
-    struct err e = {0};
+    struct aws_session *session = nullptr;
+    struct err e = {};
 
-    if (!cib_fences_by_off(t->cib) && (action == NULL || strcmp(action, "off") != 0) &&
+    if (!cib_fences_by_off(t->cib) && (action == nullptr || strcmp(action, "off") != 0) &&
         device_client_session(client_of(t, device), d, &session, &e) == 0 &&
         ec2_is_start_denied(session, id, d)) {
         FINDING(t->findings, "start-denied", "node", node->name, "instance", id);
@@ -211,7 +211,7 @@ look_up(struct trial *t, const struct cluster_node *node, struct lookup *l)
     int rc = 0;
 
     l->search = (struct node_search){
-        .tag = is_native(l->device) ? cib_parameter(l->device, "tag") : NULL, .own = &t->own};
+        .tag = is_native(l->device) ? cib_parameter(l->device, "tag") : nullptr, .own = &t->own};
     node_query_init(&l->query, node, l->plug);
     if (device_client_session(client_of(t, l->device), t->deadline, &l->search.session, &l->error) <
         0) {
@@ -229,7 +229,7 @@ look_up(struct trial *t, const struct cluster_node *node, struct lookup *l)
 static bool
 is_refused(const struct lookup *l)
 {
-    return l->is_decided && is_native(l->device) && l->query.instance == NULL;
+    return l->is_decided && is_native(l->device) && l->query.instance == nullptr;
 }
 
 /*
@@ -241,7 +241,7 @@ find_device(struct trial *t, const struct cluster_node *node, struct lookup *ret
 {
     bool has_other_kind = false;
 
-    for (size_t i = 0; t->cib->devices[i] != NULL; i++) {
+    for (size_t i = 0; t->cib->devices[i] != nullptr; i++) {
         struct lookup next = {.device = t->cib->devices[i]};
 
         if (!fence_device_is_for(next.device, node->name, next.plug)) {
@@ -249,7 +249,7 @@ find_device(struct trial *t, const struct cluster_node *node, struct lookup *ret
         }
         if (!cib_is_for_ec2(next.device)) {
             has_other_kind = true;
-        } else if (ret->device == NULL || is_refused(ret)) {
+        } else if (ret->device == nullptr || is_refused(ret)) {
             look_up(t, node, &next);
             node_search_done(&ret->search);
             *ret = next;
@@ -262,14 +262,14 @@ static void
 add_refusal(struct trial *t, const struct lookup *l)
 {
     const char *node = l->query.node->name;
-    struct err e = {0};
+    struct err e = {};
 
-    if (l->query.verdict == IDENTITY_UNKNOWN && l->search.tag == NULL && l->plug[0] == '\0') {
+    if (l->query.verdict == IDENTITY_UNKNOWN && l->search.tag == nullptr && l->plug[0] == '\0') {
         set_correct_map(t, l->device, FINDING(t->findings, "instance-unknown", "node", node));
         return;
     }
     (void)node_search_explain(&l->search, &l->query, &e);
-    finding_set_error(FINDING(t->findings, "instance-uncertain", "node", node), NULL, &e);
+    finding_set_error(FINDING(t->findings, "instance-uncertain", "node", node), nullptr, &e);
 }
 
 static void
@@ -295,7 +295,7 @@ check_witnesses(struct trial *t, const struct cluster_node *node, const struct l
         FINDING(t->findings, "node-is-copy", "node", node->name, "vpc", t->own.recorded_vpc);
     } else if (q->mapped[0] != '\0' && strcmp(q->mapped, instance) != 0) {
         add_wrong_map(t, l, instance);
-    } else if (q->mapped[0] == '\0' && l->search.tag != NULL && q->instance != NULL &&
+    } else if (q->mapped[0] == '\0' && l->search.tag != nullptr && q->instance != nullptr &&
                !node_search_names(&l->search, q, q->instance)) {
         FINDING(t->findings, "tag-missing", "node", node->name, "instance", instance, "tag",
                 l->search.tag);
@@ -312,14 +312,14 @@ check_device(struct trial *t, const struct cluster_node *node, const struct look
     const char *known = t->instances[node - t->nodes.items];
     const char *instance = known[0] != '\0' ? known : l->query.mapped;
     /* fence_aws takes the instance id from pcmk_host_map, so it needs an id in each entry. */
-    bool needs_id = l->plug[0] != '\0' || cib_parameter(l->device, "pcmk_host_map") != NULL;
+    bool needs_id = l->plug[0] != '\0' || cib_parameter(l->device, "pcmk_host_map") != nullptr;
 
     if (instance[0] == '\0') {
         return;
     }
     if (!is_native(l->device) && needs_id && strcmp(l->plug, instance) != 0) {
         add_wrong_map(t, l, instance);
-    } else if (node->is_member && found != NULL && l->query.holder == NULL &&
+    } else if (node->is_member && found != nullptr && l->query.holder == nullptr &&
                (found->state == EC2_INSTANCE_STOPPED || found->state == EC2_INSTANCE_TERMINATED)) {
         FINDING(t->findings, "counts-as-fenced", "node", node->name, "instance", found->id, "state",
                 ec2_instance_state_name(found->state));
@@ -335,7 +335,7 @@ static void
 check_hibernation(const struct cluster_node *node, const struct ec2_listed_instance *i,
                   struct findings *ret)
 {
-    if (i != NULL && i->can_hibernate) {
+    if (i != nullptr && i->can_hibernate) {
         FINDING(ret, "node-can-hibernate", "node", node->name, "instance", i->id);
     }
 }
@@ -346,7 +346,7 @@ check_auto_scaling(struct trial *t, const struct lookup *l, const struct ec2_lis
                    struct findings *ret)
 {
     const char *node = l->query.node->name;
-    struct err e = {0};
+    struct err e = {};
     int rc = i->scaling_group[0] == '\0'
                  ? 0
                  : auto_scaling_replaces(l->search.session, i->scaling_group,
@@ -357,8 +357,8 @@ check_auto_scaling(struct trial *t, const struct lookup *l, const struct ec2_lis
                 l->search.session->region);
     } else if (rc < 0) {
         finding_set_error(
-            FINDING(ret, "auto-scaling-not-checked", "node", node, "group", i->scaling_group), NULL,
-            &e);
+            FINDING(ret, "auto-scaling-not-checked", "node", node, "group", i->scaling_group),
+            nullptr, &e);
         t->is_unanswered = t->is_unanswered || err_class(e.code) != ERR_CLASS_DENIED;
     }
 }
@@ -367,24 +367,24 @@ check_auto_scaling(struct trial *t, const struct lookup *l, const struct ec2_lis
 static void
 check_node(struct trial *t, const struct cluster_node *node, struct findings *risks)
 {
-    struct lookup l = {0};
+    struct lookup l = {};
     bool has_other_kind = find_device(t, node, &l);
     const struct ec2_listed_instance *found =
-        l.query.holder != NULL ? l.query.holder : l.query.instance;
+        l.query.holder != nullptr ? l.query.holder : l.query.instance;
 
-    if (l.is_decided && found != NULL) {
+    if (l.is_decided && found != nullptr) {
         (void)snprintf(t->instances[node - t->nodes.items], AWS_ID_MAX, "%s", found->id);
     }
-    if (l.device == NULL && !has_other_kind) {
+    if (l.device == nullptr && !has_other_kind) {
         add_missing_device(t, node);
-    } else if (l.device != NULL && !l.is_decided) {
+    } else if (l.device != nullptr && !l.is_decided) {
         add_failure(t, node, l.device, &l.error);
-    } else if (l.device != NULL && !is_refused(&l)) {
+    } else if (l.device != nullptr && !is_refused(&l)) {
         check_device(t, node, &l);
-    } else if (l.device != NULL && (!has_other_kind || l.query.verdict != IDENTITY_UNKNOWN)) {
+    } else if (l.device != nullptr && (!has_other_kind || l.query.verdict != IDENTITY_UNKNOWN)) {
         add_refusal(t, &l);
     }
-    if (l.is_decided && found != NULL) {
+    if (l.is_decided && found != nullptr) {
         check_hibernation(node, found, risks);
         check_auto_scaling(t, &l, found, risks);
     }
@@ -401,11 +401,11 @@ read_nodes(struct trial *t, struct err *e)
         xml_select_all(t->cib->resources, ".//*[@provider='pacemaker'][@type='remote']");
 
     TRY(cluster_nodes_read(t->deadline, &t->nodes, e));
-    for (size_t i = 0; remote[i] != NULL; i++) {
-        struct cluster_node new = {0};
+    for (size_t i = 0; remote[i] != nullptr; i++) {
+        struct cluster_node new = {};
 
         (void)snprintf(new.name, sizeof(new.name), "%s", cib_attribute(remote[i], "id"));
-        if (cluster_nodes_find(&t->nodes, new.name) == NULL) {
+        if (cluster_nodes_find(&t->nodes, new.name) == nullptr) {
             ARRAY_PUSH(&t->nodes.items, &t->nodes.n, &new);
         }
     }
@@ -418,7 +418,7 @@ has_address_at_aws(const struct cib *c)
 {
     OCF_FREE const struct xml_node **all = resource_primitives(c->resources);
 
-    for (size_t i = 0; all[i] != NULL; i++) {
+    for (size_t i = 0; all[i] != nullptr; i++) {
         if (resource_is_address(c, all[i]) && !resource_has_type(c, all[i], "nlb-health-probe")) {
             return true;
         }
@@ -430,7 +430,7 @@ has_address_at_aws(const struct cib *c)
 static int
 identify_own(struct trial *t, struct aws_client *client, bool is_outside_ec2, struct err *e)
 {
-    struct err why = {0};
+    struct err why = {};
     int rc = 0;
 
     if (is_outside_ec2) {
@@ -451,13 +451,13 @@ static void
 check_own_instance(struct trial *t)
 {
     const char *ids[2];
-    struct ec2_instance_read r = {0};
+    struct ec2_instance_read r = {};
     struct findings *to = t->findings;
-    struct err e = {0};
+    struct err e = {};
     int rc = identify_own(t, t->caller, false, &e);
     const struct cluster_node *node = t->own.node;
 
-    if (node == NULL || t->copy.code < 0) {
+    if (node == nullptr || t->copy.code < 0) {
         return;
     }
     if (rc == 0) {
@@ -469,7 +469,7 @@ check_own_instance(struct trial *t)
     if (rc == 0) {
         node_record_own(&t->nodes, &t->own, t->deadline);
     } else {
-        finding_set_error(FINDING(to, "instance-not-checked", "node", node->name), NULL, &e);
+        finding_set_error(FINDING(to, "instance-not-checked", "node", node->name), nullptr, &e);
         t->is_unanswered = t->is_unanswered || err_class(e.code) != ERR_CLASS_DENIED;
     }
 }
@@ -485,14 +485,14 @@ find_instances(struct trial *t, struct err *e)
         xml_select(t->cib->resources, ".//*[@type='fence_ec2_instance' or @type='fence_aws']");
     OCF_FREE struct node_query *queries = NEW(struct node_query, t->nodes.n);
     OCF_NODE_SEARCH struct node_search search = {.own = &t->own};
-    struct device_client *first = device == NULL ? NULL : client_of(t, device);
+    struct device_client *first = device == nullptr ? nullptr : client_of(t, device);
 
     t->instances = must_have(calloc(t->nodes.n + 1, AWS_ID_MAX));
     for (size_t i = 0; i < t->nodes.n; i++) {
-        node_query_init(&queries[i], &t->nodes.items[i], NULL);
+        node_query_init(&queries[i], &t->nodes.items[i], nullptr);
         (void)snprintf(t->instances[i], AWS_ID_MAX, "%s", t->nodes.items[i].instance);
     }
-    if (first == NULL) {
+    if (first == nullptr) {
         if (has_address_at_aws(t->cib)) {
             check_own_instance(t);
         }
@@ -504,12 +504,12 @@ find_instances(struct trial *t, struct err *e)
     }
     search.session = t->own.session;
     TRY(node_search_run(&search, queries, t->nodes.n, t->deadline, e));
-    if (xml_select(t->cib->resources, ".//*[@type='fence_ec2_instance']") != NULL ||
+    if (xml_select(t->cib->resources, ".//*[@type='fence_ec2_instance']") != nullptr ||
         has_address_at_aws(t->cib)) {
         node_record_own(&t->nodes, &t->own, t->deadline);
     }
     for (size_t i = 0; i < t->nodes.n; i++) {
-        if (queries[i].holder != NULL) {
+        if (queries[i].holder != nullptr) {
             (void)snprintf(t->instances[i], AWS_ID_MAX, "%s", queries[i].holder->id);
         }
     }
@@ -527,15 +527,15 @@ show_problem(const struct trial *t, const char *node, const struct finding *f, s
 {
     const char *shown = cib_node_attribute(t->cib, node, FENCING_PROBLEM_ATTRIBUTE);
     OCF_BUF struct buf line = BUF_INIT(FINDING_TEXT_MAX);
-    const char *value = NULL;
-    struct err e = {0};
+    const char *value = nullptr;
+    struct err e = {};
 
-    if (f != NULL) {
+    if (f != nullptr) {
         finding_line(f, &line);
         value = buf_str(&line) + strlen(node) + strlen(" "); /* each cause begins with the node */
     }
-    if (shown == NULL || value == NULL ? shown == value
-                                       : strncmp(shown, value, NODE_ATTRIBUTE_MAX - 1) == 0) {
+    if (shown == nullptr || value == nullptr ? shown == value
+                                             : strncmp(shown, value, NODE_ATTRIBUTE_MAX - 1) == 0) {
         return true;
     }
     if (node_attribute_set_permanent(node, FENCING_PROBLEM_ATTRIBUTE, value, d, &e) < 0) {
@@ -548,16 +548,16 @@ static void
 try_node(struct trial *t, const struct cluster_node *node, struct deadline d)
 {
     size_t n_before = t->findings->n;
-    OCF_FINDINGS struct findings risks = {0};
-    struct finding *f = NULL;
+    OCF_FINDINGS struct findings risks = {};
+    struct finding *f = nullptr;
 
     check_node(t, node, &risks);
-    f = t->findings->n > n_before ? &t->findings->items[n_before] : NULL;
-    if (f != NULL && node == cluster_nodes_find_own(&t->nodes)) {
+    f = t->findings->n > n_before ? &t->findings->items[n_before] : nullptr;
+    if (f != nullptr && node == cluster_nodes_find_own(&t->nodes)) {
         finding_set(f, "own", "1");
     }
     /* Without an answer, the attribute keeps the last result. */
-    if ((f == NULL || f->kind->severity != SEVERITY_UNKNOWN) &&
+    if ((f == nullptr || f->kind->severity != SEVERITY_UNKNOWN) &&
         !show_problem(t, node->name, f, d)) {
         t->is_unanswered = true;
     }
@@ -572,7 +572,7 @@ fencing_trial_settings(const struct cib *c, struct buf *ret)
                  "resources//*[@type='remote'] | nodes/node | "
                  "nodes//*[@name='" CLUSTER_NODE_INSTANCE "' or @name='" CLUSTER_NODE_VPC "']");
 
-    for (size_t i = 0; all[i] != NULL; i++) {
+    for (size_t i = 0; all[i] != nullptr; i++) {
         BUF_CAT(ret, cib_attribute(all[i], "id"), " ", cib_attribute(all[i], "type"), " ",
                 cib_attribute(all[i], "name"), "=", cib_attribute(all[i], "value"), "\n");
     }
@@ -608,8 +608,8 @@ fencing_trial(struct aws_client *caller, const struct cib *c, struct deadline d,
     struct trial t = {
         .caller = caller, .cib = c, .deadline = deadline_cap(d, LIMIT_MS), .findings = ret};
     /* cluster_settings_check() reports a cluster without any device. */
-    bool has_devices = xml_select(c->resources, FENCE_DEVICES_THAT_ACT) != NULL;
-    struct err e = {0};
+    bool has_devices = xml_select(c->resources, FENCE_DEVICES_THAT_ACT) != nullptr;
+    struct err e = {};
 
     if (!has_devices && !has_address_at_aws(c)) {
         return;
@@ -640,7 +640,7 @@ void
 fencing_trial_if_due(struct aws_client *caller, const struct cib *c, struct deadline d)
 {
     OCF_BUF struct buf text = BUF_INIT(CACHE_ENTRY_MAX);
-    OCF_FINDINGS struct findings findings = {0};
+    OCF_FINDINGS struct findings findings = {};
     const char *rest = cache_get(caller->cache, CACHE_KEY, &text) ? buf_str(&text) : "";
     char fields[FIELDS_MAX][FIELD_MAX];
     char digest[SHA256_HEX_SIZE];

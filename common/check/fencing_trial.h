@@ -3,8 +3,8 @@
 #define OCF_AWS_FENCING_TRIAL_H
 
 #include "aws/client.h"
-#include "check/finding.h"
 #include "cluster/cib.h"
+#include "findings/finding.h"
 
 /*
  * Finds out before an emergency whether each node can be fenced: its fence device must identify the

@@ -12,8 +12,8 @@
 #include <limits.h>
 #include <stdio.h>
 
-#define SECTION  "[ha_dr_provider_"
-#define LIMIT_MS 5000
+#define SECTION "[ha_dr_provider_"
+constexpr int LIMIT_MS = 5000;
 
 struct hook {
     const char *provider;
@@ -37,11 +37,11 @@ reports_replication(const char *provider)
 static bool
 find_hook(char *lines, struct hook *ret)
 {
-    const char *name = NULL;
-    const char *value = NULL;
+    const char *name = nullptr;
+    const char *value = nullptr;
     bool is_in_section = false;
 
-    while ((name = config_next_setting(&lines, "=", &value)) != NULL) {
+    while ((name = config_next_setting(&lines, "=", &value)) != nullptr) {
         if (name[0] == '[') {
             if (reports_replication(ret->provider)) {
                 break;
@@ -64,7 +64,7 @@ check_hook(const char *id, const char *settings, struct deadline d, struct findi
     OCF_BUF struct buf text = BUF_INIT_SECRET(CONFIG_FILES_MAX);
     struct hook hook = {"", ""};
     char script[PATH_MAX];
-    int rc = program_run((const char *const[]){"cat", settings, NULL}, NULL, d, &text, e);
+    int rc = program_run((const char *const[]){"cat", settings, nullptr}, nullptr, d, &text, e);
 
     TRY(rc);
     if (rc != 0) {
@@ -79,7 +79,7 @@ check_hook(const char *id, const char *settings, struct deadline d, struct findi
         return 0;
     }
     (void)snprintf(script, sizeof(script), "%s/%s.py", hook.path, hook.provider);
-    rc = program_run((const char *const[]){"test", "-f", script, NULL}, NULL, d, NULL, e);
+    rc = program_run((const char *const[]){"test", "-f", script, nullptr}, nullptr, d, nullptr, e);
     TRY(rc);
     if (rc != 0) {
         FINDING(ret, "hana-hook-missing", "resource", id, "file", script);
@@ -92,7 +92,7 @@ hana_hook_check(const struct cib *c, const struct xml_node *resource, struct dea
                 struct findings *ret)
 {
     char settings[PATH_MAX];
-    struct err e = {0};
+    struct err e = {};
 
     if (known_service_of(c, resource) != known_service_named("sap-hana")) {
         return;

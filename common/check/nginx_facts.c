@@ -7,10 +7,10 @@
 #include "check/service_checks.h"
 
 #define FILE_MARK "# configuration file "
-#define LOOK_MS   2000
+constexpr int LOOK_MS = 2000;
 
 /* A longer list would not fit into the report, and a part of it could not be compared. */
-#define PATHS_MAX 100
+constexpr int PATHS_MAX = 100;
 
 struct reading {
     const struct service_check *x;
@@ -36,11 +36,11 @@ static void
 add_path(const struct reading *r, const char *kind, const char *path, struct findings *ret)
 {
     const struct cib *c = r->x->cib;
-    OCF_FREE char *real = path[0] == '/' ? realpath(path, NULL) : NULL;
-    OCF_FINDINGS struct findings one = {0};
+    OCF_FREE char *real = path[0] == '/' ? realpath(path, nullptr) : nullptr;
+    OCF_FINDINGS struct findings one = {};
 
-    if (path[0] == '/' && service_moving_directory(c, path) == NULL &&
-        (real == NULL || service_moving_directory(c, real) == NULL)) {
+    if (path[0] == '/' && service_moving_directory(c, path) == nullptr &&
+        (real == nullptr || service_moving_directory(c, real) == nullptr)) {
         node_add_file(kind, path, r->resource, &one);
         findings_merge(ret, &one);
     }
@@ -53,12 +53,12 @@ read_line(const struct reading *r, char *line, struct findings *ret)
     const char *directive = "";
     bool listens = false;
 
-    if (text_begins_with(line, FILE_MARK) && strrchr(line, ':') != NULL) {
+    if (text_begins_with(line, FILE_MARK) && strrchr(line, ':') != nullptr) {
         *strrchr(line, ':') = '\0';
         add_path(r, "uses", line + strlen(FILE_MARK), ret);
     }
     line[strcspn(line, "#")] = '\0';
-    for (const char *word = NULL; (word = strsep(&line, " \t;{}\"")) != NULL;) {
+    for (const char *word = nullptr; (word = strsep(&line, " \t;{}\"")) != nullptr;) {
         listens =
             listens || (strcmp(directive, "listen") == 0 && is_for_clients(&r->x->entrance, word));
         if (strcmp(directive, "root") == 0) {
@@ -75,10 +75,10 @@ read_configuration(const void *arg, struct buf *ret)
 {
     const struct reading *r = arg;
     OCF_FREE char *copy = must_have(strdup(r->configuration));
-    OCF_FINDINGS struct findings facts = {0};
+    OCF_FINDINGS struct findings facts = {};
     bool listens = false;
 
-    for (char *rest = copy, *line = NULL; (line = strsep(&rest, "\n")) != NULL;) {
+    for (char *rest = copy, *line = nullptr; (line = strsep(&rest, "\n")) != nullptr;) {
         listens = read_line(r, line, &facts) || listens;
     }
     if (facts.n > PATHS_MAX) {
@@ -95,7 +95,7 @@ nginx_list_facts(const struct service_check *x, const char *resource, const char
                  struct findings *ret)
 {
     OCF_BUF struct buf output = BUF_INIT(CIB_OUTPUT_MAX);
-    struct err e = {0};
+    struct err e = {};
 
     if (program_call(read_configuration, &(struct reading){x, resource, configuration},
                      deadline_cap(x->deadline, LOOK_MS), &output, &e) < 0 ||

@@ -64,24 +64,12 @@ void database_socket_check(const struct cib *c, const struct xml_node *resource,
 void database_check(const struct cib *c, const struct xml_node *resource, const char *node,
                     const struct findings *before, struct deadline d, struct findings *ret);
 
-/*
- * XPath condition for the <lrm_rsc_op> of the last failure of a resource. Pacemaker also keeps a
- * probe that has found the resource there, and a degraded result.
- */
-#define HISTORY_IS_FAILURE                                                                         \
-    "(@id = concat(../@id, '_last_failure_0') and @rc-code != 190 and @rc-code != 191 and "        \
-    "(@operation != 'monitor' or @interval != 0 or (@rc-code != 0 and @rc-code != 7 and @rc-code " \
-    "!= 8)))"
-
 /*!
  * \brief List the failures on this node that the CIB shows or \p before has, while they matter
  *
  * \param[in] is_repaired  an operator says that failed starts would succeed now
  */
-void history_check(const struct cib *c, const char *node, const struct findings *before,
-                   bool is_repaired, struct deadline d, struct findings *ret);
-
-/*! \brief Return the exit reason of a failed <lrm_rsc_op>, or else the meaning of its result. */
-const char *history_reason(const struct xml_node *op);
+void past_failures_check(const struct cib *c, const char *node, const struct findings *before,
+                         bool is_repaired, struct deadline d, struct findings *ret);
 
 #endif

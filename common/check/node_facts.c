@@ -24,8 +24,8 @@
 #include <sys/stat.h>
 #include <time.h>
 
-#define CONTENT_MAX   (1024 * 1024)
-#define DIGEST_SHOWN  12
+constexpr int CONTENT_MAX = 1024 * 1024;
+constexpr int DIGEST_SHOWN = 12;
 #define COROSYNC_CONF "/etc/corosync/corosync.conf"
 
 static struct finding *
@@ -40,7 +40,7 @@ node_add_file(const char *kind, const char *path, const char *resource, struct f
 {
     OCF_BUF struct buf content = BUF_INIT_SECRET(CONTENT_MAX);
     char digest[SHA256_HEX_SIZE] = "exists";
-    struct stat status = {0};
+    struct stat status = {};
 
     if (stat(path, &status) < 0) {
         (void)snprintf(digest, sizeof(digest), "%s",
@@ -55,7 +55,8 @@ node_add_file(const char *kind, const char *path, const char *resource, struct f
     }
     digest[DIGEST_SHOWN] = '\0';
     finding_set(add_fact(kind, path, digest, resource, ret), "changed",
-                S_ISREG(status.st_mode) ? NUMBER((uint64_t)MIN(status.st_ctime, time(NULL))) : "");
+                S_ISREG(status.st_mode) ? NUMBER((uint64_t)MIN(status.st_ctime, time(nullptr)))
+                                        : "");
 }
 
 /* Whether a path names a program or a configuration that each node has on its own disks. */
@@ -70,11 +71,11 @@ is_installed(const struct cib *c, const char *name, const char *path)
         is_in_place = is_in_place || text_begins_with(path, places[i]);
     }
     for (size_t i = 0; i < ARRAY_LEN(written); i++) {
-        is_in_place = is_in_place && strcasestr(name, written[i]) == NULL;
+        is_in_place = is_in_place && strcasestr(name, written[i]) == nullptr;
     }
     /* SAP keeps its files on NFS, which may hang. */
-    return is_in_place && !text_begins_with(path, "/usr/sap/") && strpbrk(path, " '") == NULL &&
-           service_moving_directory(c, path) == NULL;
+    return is_in_place && !text_begins_with(path, "/usr/sap/") && strpbrk(path, " '") == nullptr &&
+           service_moving_directory(c, path) == nullptr;
 }
 
 static void
@@ -83,7 +84,7 @@ add_user(const char *name, const char *resource, struct findings *ret)
     const struct passwd *user = getpwnam(name);
     char ids[64] = "";
 
-    if (user != NULL) {
+    if (user != nullptr) {
         (void)snprintf(ids, sizeof(ids), "uid=%u gid=%u", (unsigned)user->pw_uid,
                        (unsigned)user->pw_gid);
     }
@@ -97,7 +98,7 @@ add_owner(const struct cib *c, const struct xml_node *resource, struct findings 
     const char *owner = known_value(c, resource, &known_service_of(c, resource)->user);
     const char *instance = resource_parameter(c, resource, "InstanceName", "");
 
-    if (owner != NULL) {
+    if (owner != nullptr) {
         add_user(owner, resource_id(resource), ret);
     }
     if (resource_has_type(c, resource, "SAPInstance") && strcspn(instance, "_") == strlen("SID")) {
@@ -145,10 +146,10 @@ add_resource(const struct cib *c, const struct xml_node *resource, struct findin
         return;
     }
     (void)snprintf(agent, sizeof(agent), "%s/resource.d/%s/%s",
-                   root == NULL ? "/usr/lib/ocf" : root, resource_agent(c, resource, "provider"),
+                   root == nullptr ? "/usr/lib/ocf" : root, resource_agent(c, resource, "provider"),
                    resource_agent(c, resource, "type"));
     node_add_file("file", agent, resource_id(resource), ret);
-    for (size_t i = 0; pairs[i] != NULL; i++) {
+    for (size_t i = 0; pairs[i] != nullptr; i++) {
         if (is_installed(c, cib_attribute(pairs[i], "name"), cib_attribute(pairs[i], "value"))) {
             node_add_file("file", cib_attribute(pairs[i], "value"), resource_id(resource), ret);
         }
@@ -161,10 +162,10 @@ add_resource(const struct cib *c, const struct xml_node *resource, struct findin
 static void
 add_pacemaker(struct deadline d, struct findings *ret)
 {
-    static const char *const argv[] = {"crm_node", "--version", NULL};
+    static const char *const argv[] = {"crm_node", "--version", nullptr};
     OCF_BUF struct buf output = BUF_INIT(CIB_OUTPUT_MAX);
 
-    if (cib_ask(argv, d, &output, NULL) == 0 && output.len > 0) {
+    if (cib_ask(argv, d, &output, nullptr) == 0 && output.len > 0) {
         output.data[strcspn(output.data, "\n")] = '\0';
         add_fact("version", "Pacemaker", output.data + strcspn(output.data, "0123456789"), "", ret);
     }
@@ -183,7 +184,7 @@ node_check(const struct cib *c, struct deadline d, struct findings *ret)
     if (access(COROSYNC_CONF, F_OK) == 0) { /* a Pacemaker Remote node has none */
         node_add_file("file", COROSYNC_CONF, "", ret);
     }
-    for (size_t i = 0; all[i] != NULL; i++) {
+    for (size_t i = 0; all[i] != nullptr; i++) {
         add_resource(c, all[i], ret);
         system_services_check(c, all[i], "", ret);
         database_socket_check(c, all[i], ret);

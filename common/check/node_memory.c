@@ -25,7 +25,7 @@ find(const struct node_memory *m, const struct service *s, const char *what)
             return &m->lines[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 uint64_t
@@ -33,7 +33,7 @@ node_memory_get(const struct node_memory *m, const struct service *s, const char
 {
     const struct memory_line *line = find(m, s, what);
 
-    return line == NULL ? 0 : line->at_s;
+    return line == nullptr ? 0 : line->at_s;
 }
 
 void
@@ -41,7 +41,7 @@ node_memory_set(struct node_memory *m, const struct service *s, const char *what
 {
     struct memory_line *line = find(m, s, what);
 
-    if (line == NULL) {
+    if (line == nullptr) {
         const struct memory_line new = {must_have(strdup(s->id)), must_have(strdup(what)), at_s};
 
         ARRAY_PUSH(&m->lines, &m->n, &new);
@@ -55,7 +55,7 @@ bool
 node_memory_has_seen(struct node_memory *m, const struct service *s, const char *what, bool is_seen)
 {
     if (is_seen && node_memory_get(m, s, what) == 0) {
-        node_memory_set(m, s, what, (uint64_t)time(NULL));
+        node_memory_set(m, s, what, (uint64_t)time(nullptr));
     }
     return node_memory_get(m, s, what) != 0;
 }
@@ -75,20 +75,21 @@ struct node_memory
 node_memory_load(const struct services *services)
 {
     OCF_BUF struct buf text = BUF_INIT(CACHE_ENTRY_MAX);
-    struct node_memory m = {0};
+    struct node_memory m = {};
     struct cache directory;
     size_t n_stored = 0;
-    char *rest = NULL;
+    char *rest = nullptr;
 
     cache_open(&directory, PARENT);
-    rest = cache_get(&directory, KEY, &text) ? text.data : NULL;
+    rest = cache_get(&directory, KEY, &text) ? text.data : nullptr;
     cache_close(&directory);
-    for (char *line = NULL; (line = strsep(&rest, "\n")) != NULL && line[0] != '\0'; n_stored++) {
+    for (char *line = nullptr; (line = strsep(&rest, "\n")) != nullptr && line[0] != '\0';
+         n_stored++) {
         const char *service = strsep(&line, "\t");
         const char *what = strsep(&line, "\t");
         uint64_t at_s = 0;
 
-        for (size_t i = 0; line != NULL && i < services->n; i++) {
+        for (size_t i = 0; line != nullptr && i < services->n; i++) {
             if (strcmp(services->items[i].id, service) == 0 && parse_number(line, &at_s)) {
                 node_memory_set(&m, &services->items[i], what, at_s);
             }
@@ -117,5 +118,5 @@ node_memory_save(struct node_memory *m)
         cache_close(&directory);
     }
     free(m->lines);
-    *m = (struct node_memory){0};
+    *m = (struct node_memory){};
 }

@@ -2,7 +2,7 @@
 #ifndef OCF_AWS_NODE_MEMORY_H
 #define OCF_AWS_NODE_MEMORY_H
 
-#include "check/services.h"
+#include "findings/services.h"
 
 /*
  * What a node has once seen of each service, such as an open path or that the service ran here. It

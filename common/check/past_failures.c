@@ -7,69 +7,13 @@
  * because its validate-all shows whether a start would work.
  */
 #include "check/node_checks.h"
-#include "check/validation.h"
+#include "cluster/failed_operation.h"
 #include "cluster/resources.h"
+#include "findings/validation.h"
 
-#define KEPT_S (DAY_MS / MS_PER_S)
+constexpr uint64_t KEPT_S = DAY_MS / MS_PER_S;
 
 #define OPERATIONS "node_state[@uname='%s']/lrm/*/lrm_resource[@id='%s']/lrm_rsc_op"
-
-/* The operator would take a foreign agent's advice for ours, and it does not know our guards. */
-static bool
-advises_force(const char *reason)
-{
-    static const char *const phrases[] = {
-        "to force",      "--force",           "have to remove",   "must remove",
-        "please remove", "need to remove",    "have to delete",   "please delete",
-        "rm -",          "--discard-my-data", "--overwrite-data", "stonith-enabled=false"};
-
-    for (size_t i = 0; i < ARRAY_LEN(phrases); i++) {
-        if (strcasestr(reason, phrases[i]) != NULL) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Source: Pacemaker Administration, "OCF Return Codes"; enum pcmk_exec_status. */
-const char *
-history_reason(const struct xml_node *op)
-{
-    static const char *const results[] = {"ok",
-                                          "error",
-                                          "invalid parameter",
-                                          "not implemented",
-                                          "insufficient privileges",
-                                          "not installed",
-                                          "not configured",
-                                          "not running",
-                                          "promoted",
-                                          "failed while promoted"};
-    const uint64_t timed_out = 2;
-    const char *reason = cib_attribute(op, "exit-reason");
-    uint64_t code = cib_number(op, "rc-code");
-
-    /* The agent pgsql advises to remove this file, which would start a diverged database. */
-    if (strstr(reason, "/srv/postgresql-node/PGSQL.lock") != NULL) {
-        return "the database must first be compared with the active one; run on its node: "
-               "ocf-aws rejoin db";
-    }
-    if (strstr(reason, "PGSQL.lock") != NULL) {
-        return "the database may have diverged; copy it from the active one before it starts again";
-    }
-    if (!cib_is(xml_parent(op), "provider", "aws") &&
-        !cib_is(xml_parent(op), "provider", "ocf-aws") && advises_force(reason)) {
-        return "its agent advises to override a guard; read the log of Pacemaker on that node, and "
-               "save the data first";
-    }
-    if (reason[0] != '\0') {
-        return reason;
-    }
-    if (cib_number(op, "op-status") == timed_out) {
-        return "timed out";
-    }
-    return code < ARRAY_LEN(results) ? results[code] : "error";
-}
 
 static const struct finding *
 find_before(const struct findings *before, const char *resource)
@@ -79,14 +23,14 @@ find_before(const struct findings *before, const char *resource)
             return &before->items[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Returns false if the agent's validate-all fails, or cannot be run. */
 static bool
 is_valid(const struct cib *c, const char *node, const char *resource, struct deadline d)
 {
-    OCF_FINDINGS struct findings findings = {0};
+    OCF_FINDINGS struct findings findings = {};
 
     validation_run(c, resource_find(c, resource), node, d, &findings);
     return findings_severity(&findings) == SEVERITY_OK;
@@ -106,7 +50,7 @@ add_failure(const struct cib *c, const char *node, const struct xml_node *resour
     finding_set(f, "resource", id);
     finding_set(f, "action", cib_attribute(op, "operation"));
     finding_set(f, "at", cib_attribute(op, "last-rc-change"));
-    finding_set(f, "reason", history_reason(op));
+    finding_set(f, "reason", failed_operation_reason(op));
     if (is_start) {
         report_digest(c, PART_RESOURCE, id, digest);
         finding_set(f, "digest", digest);
@@ -125,23 +69,23 @@ has_recovered(const struct cib *c, const char *node, const struct finding *f, st
     return xml_select(c->status,
                       OPERATIONS "[@operation != 'stop'][@rc-code=0 or "
                                  "@rc-code=8][@op-status=0][@last-rc-change >= %llu]",
-                      node, id, (unsigned long long)finding_get_number(f, "at")) != NULL ||
+                      node, id, (unsigned long long)finding_get_number(f, "at")) != nullptr ||
            strcmp(digest, finding_get(f, "digest")) != 0 ||
            (finding_get(f, "invalid")[0] != '\0' && is_valid(c, node, id, d));
 }
 
 void
-history_check(const struct cib *c, const char *node, const struct findings *before,
-              bool is_repaired, struct deadline d, struct findings *ret)
+past_failures_check(const struct cib *c, const char *node, const struct findings *before,
+                    bool is_repaired, struct deadline d, struct findings *ret)
 {
     OCF_FREE const struct xml_node **all = resource_primitives(c->resources);
 
-    for (size_t i = 0; all[i] != NULL; i++) {
-        const struct xml_node *op =
-            xml_select(c->status, OPERATIONS "[" HISTORY_IS_FAILURE "]", node, resource_id(all[i]));
+    for (size_t i = 0; all[i] != nullptr; i++) {
+        const struct xml_node *op = xml_select(c->status, OPERATIONS "[" OPERATION_IS_FAILURE "]",
+                                               node, resource_id(all[i]));
         const struct finding *known = find_before(before, resource_id(all[i]));
-        bool is_open = known != NULL && finding_is(known, "start-failed");
-        uint64_t known_s = known == NULL ? 0 : finding_get_number(known, "at");
+        bool is_open = known != nullptr && finding_is(known, "start-failed");
+        uint64_t known_s = known == nullptr ? 0 : finding_get_number(known, "at");
         uint64_t oldest_s = (uint64_t)deadline_wall_s(d) - KEPT_S;
 
         if (cib_number(op, "last-rc-change") > known_s &&
@@ -150,7 +94,7 @@ history_check(const struct cib *c, const char *node, const struct findings *befo
         } else if (is_open && (is_repaired || has_recovered(c, node, known, d))) {
             FINDING(ret, "failed-earlier", "resource", resource_id(all[i]), "action", "start", "at",
                     finding_get(known, "at"), "reason", finding_get(known, "reason"));
-        } else if (is_open || (known != NULL && known_s > oldest_s)) {
+        } else if (is_open || (known != nullptr && known_s > oldest_s)) {
             (void)findings_add_copy(ret, known);
         }
     }

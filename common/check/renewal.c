@@ -4,19 +4,19 @@
 
 #include "check/fencing_trial.h"
 #include "check/service_checks.h"
-#include "check/validation.h"
 #include "cluster/resources.h"
+#include "findings/validation.h"
 
 #include <sys/param.h>
 
-#define REPEAT_S 30
+constexpr int REPEAT_S = 30;
 
 /* Refused calls fill audit logs, so the pause grows to this with a tenth of a problem's age. */
-#define REPEAT_MAX_S 300
-#define AGE_DIVISOR  10
+constexpr int REPEAT_MAX_S = 300;
+constexpr int AGE_DIVISOR = 10;
 
 /* A check is not begun with less time, because the end of the time would look like a fault. */
-#define CHECK_MS 11000
+constexpr int CHECK_MS = 11000;
 
 /* What the checks of one renewal share. */
 struct run {
@@ -36,7 +36,7 @@ renewal_service_events(const struct cib *c, const struct service *s)
             resource_id(s->members[i]));
 
         /* Call ids alone may be the same on two nodes. */
-        for (size_t k = 0; operations[k] != NULL; k++) {
+        for (size_t k = 0; operations[k] != nullptr; k++) {
             sum +=
                 cib_number(operations[k], "call-id") + cib_number(operations[k], "last-rc-change");
         }
@@ -53,10 +53,10 @@ renewal_events(const struct cib *c, const char *resource)
         c->status, RENEWAL_FAULTS "[contains(@name, '-%s#') or '%s'='']", resource, resource);
     uint64_t sum = 0;
 
-    for (size_t i = 0; operations[i] != NULL; i++) {
+    for (size_t i = 0; operations[i] != nullptr; i++) {
         sum += cib_number(operations[i], "call-id");
     }
-    for (size_t i = 0; faults[i] != NULL; i++) {
+    for (size_t i = 0; faults[i] != nullptr; i++) {
         sum++;
     }
     return sum;
@@ -69,7 +69,7 @@ carry_over(struct report *before, enum part_kind kind, const char *resource, str
     struct report_part *old = report_find(before, kind, resource);
     struct report_part *new = report_add(now, kind, resource);
 
-    if (old != NULL) {
+    if (old != nullptr) {
         const struct report_part empty = *new;
 
         *new = *old;
@@ -87,7 +87,7 @@ arrange(const struct run *run, struct report *r)
 
     carry_over(r, PART_NODE, "", &now);
     carry_over(r, PART_HISTORY, "", &now);
-    for (size_t i = 0; all[i] != NULL; i++) {
+    for (size_t i = 0; all[i] != nullptr; i++) {
         if (database_is_known(c, all[i])) {
             carry_over(r, PART_DATABASE, resource_id(all[i]), &now);
         } else if (resource_is_address(c, all[i])) {
@@ -132,7 +132,7 @@ events_of(const struct run *run, const struct report_part *p)
     /* A device may fail for the same reason as a resource, so a fault counts for fencing too. */
     if (p->kind == PART_FENCING || p->kind == PART_FENCER) {
         return xml_select(c->status, RENEWAL_FAULTS " | " RENEWAL_OPERATIONS "[@rc-code != 0]") !=
-                       NULL
+                       nullptr
                    ? 2
                    : 1;
     }
@@ -225,12 +225,12 @@ check(struct run *run, const struct report_part *p, bool is_repaired, struct fin
         break;
     case PART_FENCING:
         fencing_trial(n->client, n->cib, n->deadline, ret);
-        if (ret->n == 0 && xml_select(n->cib->resources, ".//*[@class='stonith']") != NULL) {
+        if (ret->n == 0 && xml_select(n->cib->resources, ".//*[@class='stonith']") != nullptr) {
             FINDING(ret, "passed", "what", "fencing of all nodes");
         }
         break;
     case PART_HISTORY:
-        history_check(n->cib, n->node, &p->findings, is_repaired, n->deadline, ret);
+        past_failures_check(n->cib, n->node, &p->findings, is_repaired, n->deadline, ret);
         break;
     case PART_FENCER:
         fencer_devices_list(n->cib, n->node, n->deadline, ret);
@@ -248,7 +248,7 @@ static bool
 compare(const struct findings *before, struct findings *now, uint64_t now_s)
 {
     /* The text of an error may have a request id or a duration. */
-    static const char *const varying[] = {"since", "error", "short", NULL};
+    static const char *const varying[] = {"since", "error", "short", nullptr};
     bool has_changed = before->n != now->n;
 
     for (struct finding *f = now->items; f < now->items + now->n; f++) {
@@ -257,10 +257,10 @@ compare(const struct findings *before, struct findings *now, uint64_t now_s)
         while (old < before->items + before->n && !finding_equals(old, f, varying)) {
             old++;
         }
-        old = old < before->items + before->n ? old : NULL;
-        has_changed = has_changed || old == NULL;
+        old = old < before->items + before->n ? old : nullptr;
+        has_changed = has_changed || old == nullptr;
         if (f->kind->severity >= SEVERITY_UNKNOWN) {
-            finding_set(f, "since", old == NULL ? NUMBER(now_s) : finding_get(old, "since"));
+            finding_set(f, "since", old == nullptr ? NUMBER(now_s) : finding_get(old, "since"));
         }
     }
     return has_changed;
@@ -271,7 +271,7 @@ static bool
 renew(struct run *run, struct report_part *p, bool is_repaired)
 {
     const struct renewal *n = run->n;
-    struct findings findings = {0};
+    struct findings findings = {};
     bool has_news = p->is_due;
 
     check(run, p, is_repaired, &findings);
@@ -290,10 +290,10 @@ renew(struct run *run, struct report_part *p, bool is_repaired)
 static struct report_part *
 next_due(const struct report *r, uint64_t now_s)
 {
-    struct report_part *oldest = NULL;
+    struct report_part *oldest = nullptr;
 
     for (struct report_part *p = r->parts; p < r->parts + r->n; p++) {
-        if (repeat_s(p) <= now_s && (oldest == NULL || p->at_s < oldest->at_s)) {
+        if (repeat_s(p) <= now_s && (oldest == nullptr || p->at_s < oldest->at_s)) {
             oldest = p;
         }
     }
@@ -316,7 +316,7 @@ static void
 doubt_resources(struct report *r)
 {
     for (struct report_part *p = r->parts; p < r->parts + r->n; p++) {
-        if (p->kind == PART_RESOURCE && findings_worst_exit(&p->findings) == NULL) {
+        if (p->kind == PART_RESOURCE && findings_worst_exit(&p->findings) == nullptr) {
             p->is_due = true;
         }
     }
@@ -347,8 +347,8 @@ renew_due(struct run *run, struct report *r)
             answer_forget_failure(&run->memory, &run->services.items[i]);
         }
     }
-    for (struct report_part *p = NULL;
-         deadline_left_ms(n->deadline) >= CHECK_MS && (p = next_due(r, now_s)) != NULL;) {
+    for (struct report_part *p = nullptr;
+         deadline_left_ms(n->deadline) >= CHECK_MS && (p = next_due(r, now_s)) != nullptr;) {
         bool was_unanswered = is_unanswered_trial(p);
 
         has_news = renew(run, p, false) || has_news;
@@ -363,7 +363,7 @@ renew_due(struct run *run, struct report *r)
 bool
 renewal_run(const struct renewal *n, struct report *r)
 {
-    OCF_FINDINGS struct findings ignored = {0};
+    OCF_FINDINGS struct findings ignored = {};
     struct run run = {.n = n};
     bool has_news = false;
 

@@ -3,9 +3,9 @@
 #define OCF_AWS_RENEWAL_H
 
 #include "aws/client.h"
-#include "check/faults.h"
 #include "check/node_checks.h"
-#include "check/services.h"
+#include "findings/faults.h"
+#include "findings/services.h"
 
 /*
  * Keeps the report of this node current. A part is checked again when its settings have changed,

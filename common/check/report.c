@@ -26,32 +26,32 @@ report_done(struct report *r)
     }
     free(r->parts);
     free(r->node);
-    *r = (struct report){0};
+    *r = (struct report){};
 }
 
 struct report_part *
 report_find(const struct report *r, enum part_kind kind, const char *resource)
 {
-    for (size_t i = 0; r != NULL && i < r->n; i++) {
+    for (size_t i = 0; r != nullptr && i < r->n; i++) {
         if (r->parts[i].kind == kind && strcmp(r->parts[i].resource, resource) == 0) {
             return &r->parts[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 const struct finding *
 report_fact(const struct report_part *p, const char *kind, const char *name)
 {
-    for (size_t i = 0; p != NULL && i < p->findings.n; i++) {
+    for (size_t i = 0; p != nullptr && i < p->findings.n; i++) {
         const struct finding *f = &p->findings.items[i];
 
         if (finding_is(f, "fact") && strcmp(finding_get(f, "kind"), kind) == 0 &&
-            (name == NULL || strcmp(finding_get(f, "name"), name) == 0)) {
+            (name == nullptr || strcmp(finding_get(f, "name"), name) == 0)) {
             return f;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 struct report_part *
@@ -82,7 +82,7 @@ add_elements(const struct xml_node *n, const char *path, struct buf *ret)
 {
     OCF_FREE const struct xml_node **all = xml_select_all(n, "%s", path);
 
-    for (size_t i = 0; all[i] != NULL; i++) {
+    for (size_t i = 0; all[i] != nullptr; i++) {
         (void)xml_write(all[i], ret);
     }
 }
@@ -105,7 +105,7 @@ report_digest(const struct cib *c, enum part_kind kind, const char *resource,
     OCF_FREE const struct xml_node **all = resource_primitives(subject);
     char digest[SHA256_HEX_SIZE] = "";
 
-    for (size_t i = 0; kind != PART_FENCING && kind != PART_FENCER && all[i] != NULL; i++) {
+    for (size_t i = 0; kind != PART_FENCING && kind != PART_FENCER && all[i] != nullptr; i++) {
         add_resource(c, all[i], &text);
     }
     if (kind == PART_FENCING) {
@@ -116,7 +116,7 @@ report_digest(const struct cib *c, enum part_kind kind, const char *resource,
                      "constraints/rsc_location[@rsc-pattern or @rsc = "
                      "../../resources//*[descendant-or-self::*/@class='stonith']/@id]",
                      &text);
-    } else if ((kind == PART_ANSWER || kind == PART_NEEDS) && subject != NULL) {
+    } else if ((kind == PART_ANSWER || kind == PART_NEEDS) && subject != nullptr) {
         entrance_settings(c, subject, &text);
     } else if (kind == PART_NODE) {
         add_elements(
@@ -153,7 +153,7 @@ static void
 write_findings(const struct report_part *p, enum extent extent, struct buf *ret)
 {
     enum finding_severity worst = findings_severity(&p->findings);
-    OCF_FINDINGS struct findings loss = {0};
+    OCF_FINDINGS struct findings loss = {};
     bool has_worst = false;
 
     for (const struct finding *f = p->findings.items; f < p->findings.items + p->findings.n; f++) {
@@ -225,7 +225,7 @@ report_write(const struct report *r, struct buf *ret)
 
     buf_adds(ret, "<report");
     add_attribute("request", NUMBER(r->request), ret);
-    if (r->node != NULL) {
+    if (r->node != nullptr) {
         add_attribute("node", r->node, ret);
     }
     buf_adds(ret, ">");
@@ -248,7 +248,7 @@ read_part(const struct xml_node *element, struct report_part *ret)
     ret->events = cib_number(element, "events");
     ret->at_s = cib_number(element, "at");
     ret->is_due = cib_number(element, "due") != 0;
-    for (const struct xml_node *n = xml_first(element); n != NULL; n = xml_next(n)) {
+    for (const struct xml_node *n = xml_first(element); n != nullptr; n = xml_next(n)) {
         (void)findings_read(&ret->findings, n);
     }
 }
@@ -258,9 +258,9 @@ report_read(const struct xml_node *element, struct report *ret)
 {
     const char *node = xml_attribute(element, "node");
 
-    *ret = (struct report){.node = node == NULL ? NULL : must_have(strdup(node)),
+    *ret = (struct report){.node = node == nullptr ? nullptr : must_have(strdup(node)),
                            .request = cib_number(element, "request")};
-    for (const struct xml_node *n = xml_first(element); n != NULL; n = xml_next(n)) {
+    for (const struct xml_node *n = xml_first(element); n != nullptr; n = xml_next(n)) {
         for (size_t kind = 0; kind < ARRAY_LEN(kinds); kind++) {
             if (cib_is(n, "kind", kinds[kind])) {
                 read_part(n, report_add(ret, (enum part_kind)kind, cib_attribute(n, "resource")));
@@ -272,12 +272,12 @@ report_read(const struct xml_node *element, struct report *ret)
 bool
 report_parse(const char *text, struct report *ret)
 {
-    OCF_XML struct xml_document *x = NULL;
+    OCF_XML struct xml_document *x = nullptr;
 
-    if (xml_parse(text, strlen(text), &x, NULL) < 0 || xml_root(x, "report") == NULL) {
+    if (xml_parse(text, strlen(text), &x, nullptr) < 0 || xml_root(x, "report") == nullptr) {
         return false;
     }
-    report_read(xml_root(x, NULL), ret);
+    report_read(xml_root(x, nullptr), ret);
     return true;
 }
 
@@ -297,7 +297,7 @@ report_request(const struct cib *c, const char *attribute)
         xml_select_all(c->status, "*/transient_attributes/*/nvpair[@name='%s']", attribute);
     uint64_t highest = 0;
 
-    for (size_t i = 0; pairs[i] != NULL; i++) {
+    for (size_t i = 0; pairs[i] != nullptr; i++) {
         highest = MAX(highest, cib_number(pairs[i], "value"));
     }
     return highest;

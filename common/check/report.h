@@ -2,8 +2,8 @@
 #ifndef OCF_AWS_REPORT_H
 #define OCF_AWS_REPORT_H
 
-#include "check/finding.h"
 #include "cluster/cib.h"
+#include "findings/finding.h"
 
 /*
  * What a node has found out about itself. Only a standby can tell whether it could take over, and
@@ -24,7 +24,7 @@
 #define REPORT_REQUEST_ATTRIBUTE  "#aws-check"
 #define REPORT_REPAIRED_ATTRIBUTE "#aws-check-repaired"
 
-#define REPORT_DIGEST_SIZE 17
+constexpr int REPORT_DIGEST_SIZE = 17;
 
 enum part_kind {
     PART_NODE,     /* watchdog, volumes, and the facts that should be alike on all nodes */

@@ -12,7 +12,7 @@
 #include <sys/param.h>
 
 /* A start must be able to wait until the reads of EC2 show its writes. */
-#define START_MIN_S 30
+constexpr int START_MIN_S = 30;
 
 /* XPath of a rule's conditions on transient node attributes. */
 #define TRANSIENT_CONDITION                                                                        \
@@ -36,7 +36,7 @@ check_meta(const struct cib *c, const struct xml_node *resource, struct findings
     const char *threshold = resource_meta(c, resource, "migration-threshold");
 
     if (cib_score(resource_meta(c, resource, "resource-stickiness")) <= 0) {
-        if (sticky == NULL) {
+        if (sticky == nullptr) {
             FINDING(ret, "no-stickiness");
         } else if (!resource_is_cloned(resource)) {
             FINDING(ret, "stickiness-overridden", "resource", resource_id(sticky));
@@ -46,11 +46,11 @@ check_meta(const struct cib *c, const struct xml_node *resource, struct findings
      * A start that AWS has made fail should be tried again. Other resources, such as SAP HANA, and
      * one with a failure-timeout of its own that is 0 may wait for an operator on purpose.
      */
-    if ((resource == NULL || resource_is_own(c, resource)) && expiring == NULL &&
+    if ((resource == nullptr || resource_is_own(c, resource)) && expiring == nullptr &&
         cib_duration_ms(resource_meta(c, resource, "failure-timeout")) == 0) {
         FINDING(ret, "no-failure-timeout");
     }
-    if (!cib_boolean(cib_property(c, "start-failure-is-fatal", NULL), true) &&
+    if (!cib_boolean(cib_property(c, "start-failure-is-fatal", nullptr), true) &&
         cib_score(threshold) % CIB_INFINITY == 0) {
         FINDING(ret, "start-repeated-for-ever");
     }
@@ -68,7 +68,7 @@ check_start(const struct cib *c, const struct xml_node *resource, struct finding
     if (ms == 0 || ms >= START_MIN_S * MS_PER_S) {
         return;
     }
-    if (op == NULL) {
+    if (op == nullptr) {
         FINDING(ret, "default-timeout-short", "timeout", timeout);
     } else {
         FINDING(ret, "start-timeout-short", "resource", resource_id(resource), "timeout", timeout,
@@ -92,11 +92,11 @@ static void
 check_monitor(const struct cib *c, const struct xml_node *resource, struct findings *ret)
 {
     OCF_FREE const struct xml_node **ops = resource_operations(resource, "monitor");
-    const struct xml_node *disabled = NULL;
-    const struct xml_node *ignored = NULL;
+    const struct xml_node *disabled = nullptr;
+    const struct xml_node *ignored = nullptr;
     const char *id = resource_id(resource);
 
-    for (size_t i = 0; ops[i] != NULL; i++) {
+    for (size_t i = 0; ops[i] != nullptr; i++) {
         if (!is_for_active(resource, ops[i]) ||
             cib_duration_ms(xml_attribute(ops[i], "interval")) == 0) {
             continue;
@@ -109,9 +109,9 @@ check_monitor(const struct cib *c, const struct xml_node *resource, struct findi
             return;
         }
     }
-    if (ignored != NULL) {
+    if (ignored != nullptr) {
         FINDING(ret, "monitor-ignored", "resource", id, "operation", cib_attribute(ignored, "id"));
-    } else if (disabled != NULL) {
+    } else if (disabled != nullptr) {
         FINDING(ret, "monitor-disabled", "resource", id, "operation",
                 cib_attribute(disabled, "id"));
     } else if (resource_is_promotable(resource)) {
@@ -147,13 +147,13 @@ are_alike_on(const struct cib *c, const struct xml_node *a, const struct xml_nod
     const char *of_a = rules_parameter(c, a, node, parameter);
     const char *of_b = rules_parameter(c, b, node, parameter);
 
-    return of_a != NULL && of_b != NULL && strcmp(of_a, of_b) == 0;
+    return of_a != nullptr && of_b != nullptr && strcmp(of_a, of_b) == 0;
 }
 
 static bool
 may_share_private_address(const struct cib *c, const struct xml_node *a, const struct xml_node *b)
 {
-    for (const struct xml_node *n = xml_first(c->nodes); n != NULL; n = xml_next(n)) {
+    for (const struct xml_node *n = xml_first(c->nodes); n != nullptr; n = xml_next(n)) {
         const char *node = cib_attribute(n, "uname");
 
         if (!rules_exclude(c, resource_id(a), node) && !rules_exclude(c, resource_id(b), node) &&
@@ -169,7 +169,7 @@ check_elastic_ip(const struct cib *c, const struct xml_node *resource, struct fi
 {
     OCF_FREE const struct xml_node **all = resource_primitives(c->resources);
 
-    for (size_t i = 0; all[i] != NULL; i++) {
+    for (size_t i = 0; all[i] != nullptr; i++) {
         if (all[i] != resource && resource_has_type(c, all[i], "elastic-ip") &&
             !resource_is_disabled(c, all[i]) && may_share_private_address(c, resource, all[i])) {
             FINDING(ret, "elastic-ips-collide", "resource", resource_id(resource), "other",
@@ -200,7 +200,7 @@ stickiness_of(const struct placed *p)
     OCF_FREE const struct xml_node **all = resource_primitives(p->top);
     int64_t sum = 0;
 
-    for (size_t i = 0; all[i] != NULL; i++) {
+    for (size_t i = 0; all[i] != nullptr; i++) {
         sum += MAX(cib_score(resource_meta(p->cib, all[i], "resource-stickiness")), 0);
     }
     return sum;
@@ -211,7 +211,7 @@ preference_for(const struct placed *p, const char *node)
 {
     int64_t sum = 0;
 
-    for (size_t i = 0; p->locations[i] != NULL; i++) {
+    for (size_t i = 0; p->locations[i] != nullptr; i++) {
         sum += cib_is(p->locations[i], "node", node) ? positive_score(p->locations[i]) : 0;
     }
     return MIN(sum, CIB_INFINITY);
@@ -225,14 +225,14 @@ outweighs_stickiness(const struct placed *p, const struct xml_node *location)
     const struct xml_node *rule = xml_find(location, "rule");
     int64_t stickiness = stickiness_of(p);
 
-    if (node == NULL) {
-        return rule != NULL && positive_score(rule) > stickiness &&
-               xml_select(rule, TRANSIENT_CONDITION) == NULL;
+    if (node == nullptr) {
+        return rule != nullptr && positive_score(rule) > stickiness &&
+               xml_select(rule, TRANSIENT_CONDITION) == nullptr;
     }
     if (positive_score(location) == 0) {
         return false;
     }
-    for (const struct xml_node *n = xml_first(p->cib->nodes); n != NULL; n = xml_next(n)) {
+    for (const struct xml_node *n = xml_first(p->cib->nodes); n != nullptr; n = xml_next(n)) {
         if (preference_for(p, node) > preference_for(p, cib_attribute(n, "uname")) + stickiness) {
             return true;
         }
@@ -256,15 +256,15 @@ check_location(const struct placed *p, const struct xml_node *location, struct f
     bool is_cloned = resource_is_cloned(p->top);
 
     /* "crm_resource --ban" and "--move" create constraints named cli-ban-* and cli-prefer-*. */
-    if (text_begins_with(id, "cli-ban-") && node != NULL) {
+    if (text_begins_with(id, "cli-ban-") && node != nullptr) {
         FINDING(ret, "ban-left", "resource", part, "node", node, "constraint", id);
     } else if (text_begins_with(id, "cli-prefer-") &&
-               (is_cloned ? node != NULL : outweighs_stickiness(p, location))) {
+               (is_cloned ? node != nullptr : outweighs_stickiness(p, location))) {
         FINDING(ret, "move-left", "resource", part, "constraint", id);
     } else if (is_cloned || !resource_is_own(p->cib, p->resource) ||
                !outweighs_stickiness(p, location)) {
         return;
-    } else if (node == NULL) {
+    } else if (node == nullptr) {
         FINDING(ret, "rule-too-strong", "resource", resource_id(p->resource), "constraint", id);
     } else {
         FINDING(ret, "preference-too-strong", "resource", resource_id(p->resource), "constraint",
@@ -280,7 +280,7 @@ check_reach_rule(const struct xml_node *location, struct findings *ret)
         location, ".//expression[starts-with(@attribute, 'reach-')]"
                   "[substring-after(@attribute, '-') = //primitive[@provider='aws']/@id]");
 
-    if (condition != NULL) {
+    if (condition != nullptr) {
         FINDING(ret, "rule-uses-reach", "resource", cib_attribute(location, "rsc"), "constraint",
                 cib_attribute(location, "id"), "attribute", cib_attribute(condition, "attribute"));
     }
@@ -295,7 +295,7 @@ resource_settings_check(const struct cib *c, const struct xml_node *resource, st
     const struct placed placed = {c, resource, top, locations};
 
     check_meta(c, resource, ret);
-    if (resource == NULL) {
+    if (resource == nullptr) {
         return;
     }
     if (resource_is_own(c, resource)) {
@@ -311,7 +311,7 @@ resource_settings_check(const struct cib *c, const struct xml_node *resource, st
     if (resource_has_type(c, resource, "elastic-ip")) {
         check_elastic_ip(c, resource, ret);
     }
-    for (size_t i = 0; locations[i] != NULL; i++) {
+    for (size_t i = 0; locations[i] != nullptr; i++) {
         check_location(&placed, locations[i], ret);
         check_reach_rule(locations[i], ret);
     }

@@ -3,15 +3,15 @@
 #include "base/program.h"
 #include "base/text.h"
 #include "check/service_checks.h"
-#include "check/validation.h"
 #include "cluster/known_services.h"
 #include "cluster/resources.h"
+#include "findings/validation.h"
 
 #include <errno.h>
 #include <limits.h>
 #include <stdio.h>
 
-#define TEST_MS 8000
+constexpr int TEST_MS = 8000;
 
 #define SAMBA_OPTION "--configfile="
 
@@ -28,7 +28,7 @@ find_test(const struct cib *c, const struct xml_node *r, struct test *t)
     const char *name = known_service_of(c, r)->name;
     const char *samba = strstr(resource_parameter(c, r, "start", ""), SAMBA_OPTION);
 
-    if (name == NULL || resource_is_cloned(r)) {
+    if (name == nullptr || resource_is_cloned(r)) {
         return false;
     }
     if (strcmp(name, "nginx") == 0) {
@@ -36,7 +36,7 @@ find_test(const struct cib *c, const struct xml_node *r, struct test *t)
             .argv = {resource_parameter(c, r, "httpd", "nginx"), "-T", "-q", "-c", t->file}};
         (void)snprintf(t->file, sizeof(t->file), "%s",
                        resource_parameter(c, r, "configfile", "/etc/nginx/nginx.conf"));
-    } else if (strcmp(name, "samba") == 0 && samba != NULL) {
+    } else if (strcmp(name, "samba") == 0 && samba != nullptr) {
         *t = (struct test){
             .argv = {"testparm", "--suppress-prompt", "--section-name=global", t->file}};
         samba += strlen(SAMBA_OPTION);
@@ -55,7 +55,7 @@ bool
 self_test_exists(const struct cib *c, const struct xml_node *resource)
 {
     return !resource_is_cloned(resource) &&
-           (resource_is_generic_service(c, resource) || find_test(c, resource, &(struct test){0}));
+           (resource_is_generic_service(c, resource) || find_test(c, resource, &(struct test){}));
 }
 
 /*
@@ -69,15 +69,15 @@ is_excused(const struct service_check *x, const char *output)
     char no_address[16];
 
     (void)snprintf(no_address, sizeof(no_address), "(%d: ", EADDRNOTAVAIL);
-    for (const char *rest = output; (rest = strchr(rest, '/')) != NULL;
+    for (const char *rest = output; (rest = strchr(rest, '/')) != nullptr;
          rest += strcspn(rest, " \":\n")) {
         OCF_FREE char *path = must_have(strndup(rest, strcspn(rest, " \":\n")));
 
-        if (service_moving_directory(x->cib, path) != NULL) {
+        if (service_moving_directory(x->cib, path) != nullptr) {
             return true;
         }
     }
-    return strstr(output, no_address) != NULL;
+    return strstr(output, no_address) != nullptr;
 }
 
 /* Return the line that says most about a failure, and end it there. */
@@ -85,18 +85,18 @@ static const char *
 find_error(char *output)
 {
     static const char *const marks[] = {"[emerg]", "[ERROR]", "rror"};
-    char *line = NULL;
+    char *line = nullptr;
 
-    for (size_t i = 0; line == NULL && i < ARRAY_LEN(marks); i++) {
+    for (size_t i = 0; line == nullptr && i < ARRAY_LEN(marks); i++) {
         line = strstr(output, marks[i]);
-        while (i == ARRAY_LEN(marks) - 1 && line != NULL && line > output && line[-1] != '\n') {
+        while (i == ARRAY_LEN(marks) - 1 && line != nullptr && line > output && line[-1] != '\n') {
             line--;
         }
     }
-    line = line == NULL ? output : line;
+    line = line == nullptr ? output : line;
     line[strcspn(line, "\n")] = '\0';
     /* nginx may begin with its process id, which would make each result a new one. */
-    return strstr(line, "#") != NULL && strstr(line, ": ") > strstr(line, "#")
+    return strstr(line, "#") != nullptr && strstr(line, ": ") > strstr(line, "#")
                ? strstr(line, ": ") + 2
                : line;
 }
@@ -105,15 +105,15 @@ static void
 run_test(const struct service_check *x, const char *id, const struct test *t, struct findings *ret)
 {
     bool is_active = strcmp(x->active, x->node) == 0;
-    bool is_shared = service_moving_directory(x->cib, t->file) != NULL;
+    bool is_shared = service_moving_directory(x->cib, t->file) != nullptr;
     OCF_BUF struct buf output = BUF_INIT_SECRET(CIB_OUTPUT_MAX);
-    struct err e = {0};
+    struct err e = {};
     int rc = 0;
 
     if (is_shared && !is_active) {
         return;
     }
-    rc = program_run(t->argv, NULL, deadline_cap(x->deadline, TEST_MS), &output, &e);
+    rc = program_run(t->argv, nullptr, deadline_cap(x->deadline, TEST_MS), &output, &e);
     buf_adds(&output, "\n");
     if (rc < 0) {
         FINDING(ret, "configuration-not-tested", "resource", id, "error", e.text);
@@ -131,7 +131,7 @@ run_test(const struct service_check *x, const char *id, const struct test *t, st
 void
 self_test_run(const struct service_check *x, const struct xml_node *resource, struct findings *ret)
 {
-    struct test t = {0};
+    struct test t = {};
 
     if (resource_is_generic_service(x->cib, resource)) {
         validation_run(x->cib, resource, x->node, x->deadline, ret);

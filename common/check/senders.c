@@ -21,21 +21,21 @@ notify_setting(const struct cib *c, const char *name)
 {
     OCF_FREE const struct xml_node **all = resource_primitives(c->resources);
 
-    for (size_t i = 0; all[i] != NULL; i++) {
+    for (size_t i = 0; all[i] != nullptr; i++) {
         if (resource_has_type(c, all[i], "instance-health")) {
             const char *value = resource_parameter(c, all[i], name, "");
 
-            return value[0] == '\0' ? NULL : value;
+            return value[0] == '\0' ? nullptr : value;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 bool
 notify_is_configured(const struct cib *c)
 {
     for (size_t r = 0; r < N_RECEIVERS; r++) {
-        if (notify_setting(c, receiver_names[r].parameter) != NULL) {
+        if (notify_setting(c, receiver_names[r].parameter) != nullptr) {
             return true;
         }
     }
@@ -73,16 +73,16 @@ sender_write(const struct sender *s, struct buf *ret)
 void
 senders_add(struct senders *list, const char *node, const char *value)
 {
-    OCF_XML struct xml_document *x = NULL;
+    OCF_XML struct xml_document *x = nullptr;
     const struct xml_node *root =
-        xml_parse(value, strlen(value), &x, NULL) < 0 ? NULL : xml_root(x, "sender");
+        xml_parse(value, strlen(value), &x, nullptr) < 0 ? nullptr : xml_root(x, "sender");
 
-    if (root != NULL) {
+    if (root != nullptr) {
         struct sender s = {.node = must_have(strdup(node)),
                            .claim = cib_number(root, "claim"),
                            .tested = cib_number(root, "tested")};
 
-        for (const struct xml_node *n = xml_first(root); n != NULL; n = xml_next(n)) {
+        for (const struct xml_node *n = xml_first(root); n != nullptr; n = xml_next(n)) {
             (void)findings_read(&s.problems, n);
         }
         ARRAY_PUSH(&list->items, &list->n, &s);
@@ -110,7 +110,7 @@ senders_find(const struct senders *list, const char *node)
             return &list->items[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 void
@@ -133,12 +133,12 @@ senders_check(const struct cib *c, struct findings *ret)
 
     for (const struct receiver_names *r = receiver_names; r < receiver_names + N_RECEIVERS; r++) {
         const char *receiver = notify_setting(c, r->parameter);
-        OCF_SENDERS struct senders list = {0};
+        OCF_SENDERS struct senders list = {};
 
-        if (receiver == NULL) {
+        if (receiver == nullptr) {
             continue;
         }
-        for (size_t i = 0; nodes[i] != NULL; i++) {
+        for (size_t i = 0; nodes[i] != nullptr; i++) {
             const char *node = cib_attribute(nodes[i], "uname");
 
             senders_add(&list, node, cib_attribute(cib_transient(c, node, r->state), "value"));
@@ -155,5 +155,5 @@ senders_done(struct senders *list)
         findings_done(&list->items[i].problems);
     }
     free(list->items);
-    *list = (struct senders){0};
+    *list = (struct senders){};
 }

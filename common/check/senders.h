@@ -2,12 +2,12 @@
 #ifndef OCF_AWS_SENDERS_H
 #define OCF_AWS_SENDERS_H
 
-#include "check/finding.h"
 #include "cluster/cib.h"
+#include "findings/finding.h"
 
 /*
- * Each node runs one sender for each receiver of notifications; see agents/ocf-aws/notify.h. A
- * sender shows its state in a private attribute:
+ * Each node runs one sender for each receiver of notifications; see agents/ocf-aws/notify/notify.h.
+ * A sender shows its state in a private attribute:
  *
  *   <sender claim="N" tested="N"> FINDINGS </sender>
  */

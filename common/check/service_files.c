@@ -21,12 +21,12 @@
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 
-#define LOOK_MS 4000
+constexpr int LOOK_MS = 4000;
 
 /* That of generic-service, and of systemd. */
 #define SYSTEM_PATH "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
-#define ROOM_MIN (1024ULL * 1024)
+constexpr uint64_t ROOM_MIN = 1024 * 1024;
 
 struct look {
     const struct service_check *x;
@@ -38,8 +38,8 @@ const char *
 service_moving_directory(const struct cib *c, const char *path)
 {
     const struct xml_node *pair =
-        strchr(path, '\'') != NULL
-            ? NULL
+        strchr(path, '\'') != nullptr
+            ? nullptr
             : xml_select(c->resources,
                          ".//*[@type='Filesystem'][not(ancestor::clone)]/instance_attributes/"
                          "*[@name='directory']"
@@ -69,9 +69,10 @@ add_unit_setting(const char *name, const char *value, struct start_paths *ret)
     const char *program = strstr(value, "path=");
     const char *words = strstr(value, " ; argv[]=");
     const char *end = strstr(value, " ; ignore_errors=no");
-    bool is_optional = strstr(value, "(ignore_errors=yes)") != NULL;
+    bool is_optional = strstr(value, "(ignore_errors=yes)") != nullptr;
 
-    if (text_begins_with(name, "ExecStart") && program != NULL && words > program && end > words) {
+    if (text_begins_with(name, "ExecStart") && program != nullptr && words > program &&
+        end > words) {
         const char *arguments = strchr(words + strlen(" ; "), ' ');
         OCF_BUF struct buf line = BUF_INIT_SECRET(CIB_OUTPUT_MAX);
 
@@ -97,10 +98,10 @@ find_paths(const struct look *l, struct start_paths *ret)
         xml_select_all(l->resource, "instance_attributes/nvpair");
     OCF_FREE char *lines = must_have(strdup(l->unit));
 
-    for (char *rest = lines, *value = NULL; (value = strsep(&rest, "\n")) != NULL;) {
+    for (char *rest = lines, *value = nullptr; (value = strsep(&rest, "\n")) != nullptr;) {
         const char *name = strsep(&value, "=");
 
-        add_unit_setting(name, value == NULL ? "" : value, ret);
+        add_unit_setting(name, value == nullptr ? "" : value, ret);
     }
     if (resource_is_generic_service(c, l->resource)) {
         for (size_t i = 0; i < ARRAY_LEN(commands); i++) {
@@ -115,12 +116,12 @@ find_paths(const struct look *l, struct start_paths *ret)
         start_paths_add(ret, resource_parameter(c, l->resource, "client_binary", "mysql"), PATH_RUN,
                         false);
     }
-    for (size_t i = 0; pairs[i] != NULL; i++) {
+    for (size_t i = 0; pairs[i] != nullptr; i++) {
         bool is_run =
             xml_select(
                 pairs[i],
                 "self::*[@name='binfile' or @name='binary' or @name='pgctl' or @name='psql']") !=
-            NULL;
+            nullptr;
 
         start_paths_add(ret, cib_attribute(pairs[i], "value"), is_run ? PATH_RUN : PATH_NAMED,
                         false);
@@ -178,8 +179,8 @@ static enum file_state
 state_of_program(const struct start_path *p, const char *path)
 {
     char shell[PATH_MAX];
-    const char *const argv[] = {shell, "-n", path, NULL};
-    const char *name = NULL;
+    const char *const argv[] = {shell, "-n", path, nullptr};
+    const char *name = nullptr;
 
     if (access(path, X_OK) < 0) {
         return FILE_DENIED;
@@ -187,12 +188,12 @@ state_of_program(const struct start_path *p, const char *path)
     if (!find_interpreter(path, shell)) {
         return FILE_NO_INTERPRETER;
     }
-    name = strrchr(shell, '/') == NULL ? "" : strrchr(shell, '/');
+    name = strrchr(shell, '/') == nullptr ? "" : strrchr(shell, '/');
     if (p->is_script &&
         (strcmp(name, "/sh") == 0 || strcmp(name, "/bash") == 0 || strcmp(name, "/dash") == 0 ||
          strcmp(name, "/ksh") == 0) &&
-        program_run(argv, (const char *const[]){NULL},
-                    deadline_in(&clock_system, NULL, LOOK_MS, -1), NULL, NULL) > 0) {
+        program_run(argv, (const char *const[]){nullptr},
+                    deadline_in(&clock_system, nullptr, LOOK_MS, -1), nullptr, nullptr) > 0) {
         return FILE_BAD_SYNTAX;
     }
     return FILE_USABLE;
@@ -208,9 +209,9 @@ is_installed(const char *path)
     char wanted[16];
 
     return text_begins_with(path, "/etc/") ||
-           (ending != NULL &&
+           (ending != nullptr &&
             snprintf(wanted, sizeof(wanted), "%s.", ending) < (int)sizeof(wanted) &&
-            strstr(endings, wanted) != NULL);
+            strstr(endings, wanted) != nullptr);
 }
 
 static enum file_state
@@ -240,10 +241,10 @@ state_of(const struct start_path *p, const char *path)
 static bool
 moves(const struct look *l, const char *path)
 {
-    OCF_FREE char *real = realpath(path, NULL);
+    OCF_FREE char *real = realpath(path, nullptr);
 
-    return service_moving_directory(l->x->cib, path) != NULL ||
-           (real != NULL && service_moving_directory(l->x->cib, real) != NULL);
+    return service_moving_directory(l->x->cib, path) != nullptr ||
+           (real != nullptr && service_moving_directory(l->x->cib, real) != nullptr);
 }
 
 static void
@@ -308,19 +309,19 @@ become_user(const struct look *l, struct findings *ret)
                        : resource_is_generic_service(l->x->cib, l->resource)
                            ? resource_parameter(l->x->cib, l->resource, "user", "")
                            : "";
-    const struct passwd *user = NULL;
+    const struct passwd *user = nullptr;
 
     /* systemd also takes a number, and may create the user at the start. */
     if (name[0] == '\0' || isdigit((unsigned char)name[0]) ||
-        strstr(l->unit, "DynamicUser=yes") != NULL) {
+        strstr(l->unit, "DynamicUser=yes") != nullptr) {
         return true;
     }
     user = getpwnam(name);
-    if (user == NULL &&
+    if (user == nullptr &&
         l->unit[0] != '\0') { /* generic-service reports its parameter user itself */
         FINDING(ret, "user-missing", "resource", resource_id(l->resource), "name", name);
     }
-    return user != NULL && initgroups(name, user->pw_gid) == 0 && setgid(user->pw_gid) == 0 &&
+    return user != nullptr && initgroups(name, user->pw_gid) == 0 && setgid(user->pw_gid) == 0 &&
            setuid(user->pw_uid) == 0;
 }
 
@@ -329,8 +330,8 @@ look_at_files(const void *arg, struct buf *ret)
 {
     static const char *const always[] = {"/", "/run", "/tmp", "/var/log"};
     const struct look *l = arg;
-    OCF_CLEANUP(start_paths_done) struct start_paths paths = {0};
-    OCF_FINDINGS struct findings list = {0};
+    OCF_CLEANUP(start_paths_done) struct start_paths paths = {};
+    OCF_FINDINGS struct findings list = {};
     OCF_BUF struct buf words = BUF_INIT(FINDING_VALUE_MAX - 1);
 
     find_paths(l, &paths);
@@ -363,12 +364,12 @@ check_member(const struct service_check *x, const struct xml_node *resource, str
         "--property=ExecStart,ExecStartPre,User,DynamicUser,EnvironmentFiles,WorkingDirectory",
         "--",
         unit,
-        NULL};
+        nullptr};
     const struct deadline d = deadline_cap(x->deadline, LOOK_MS);
     OCF_BUF struct buf settings = BUF_INIT_SECRET(CIB_OUTPUT_MAX);
     OCF_BUF struct buf output = BUF_INIT(CIB_OUTPUT_MAX);
-    OCF_FINDINGS struct findings found = {0};
-    struct err e = {0};
+    OCF_FINDINGS struct findings found = {};
+    struct err e = {};
 
     if ((unit[0] != '\0' && cib_ask(show, d, &settings, &e) < 0) ||
         program_call(look_at_files, &(struct look){x, resource, buf_str(&settings)}, d, &output,

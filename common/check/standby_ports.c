@@ -9,7 +9,7 @@
 #include "cluster/resources.h"
 
 /* The third packet of a connection attempt is sent after 3 s. */
-#define CONNECT_MS 3500
+constexpr int CONNECT_MS = 3500;
 
 struct peers {
     const struct service_check *x;
@@ -27,7 +27,7 @@ may_connect(const struct service_check *x, const char *node, const struct report
     if (strcmp(node, x->active) == 0 || resource_is_promotable(x->entrance.server)) {
         return entrance_may_be_asked(&x->entrance) && x->entrance.protocol != PROTOCOL_MARIADB;
     }
-    return listeners != NULL && finding_get(listeners, "value")[0] == '\0' &&
+    return listeners != nullptr && finding_get(listeners, "value")[0] == '\0' &&
            strcmp(finding_get(listeners, "active"), x->active) == 0;
 }
 
@@ -60,7 +60,7 @@ static void
 take_peer(void *arg, const char *node, const char *value)
 {
     struct peers *p = arg;
-    OCF_REPORT struct report r = {0};
+    OCF_REPORT struct report r = {};
     struct addr address;
 
     if (strcmp(node, p->x->node) == 0 || !report_parse(value, &r)) {
@@ -85,13 +85,13 @@ standby_ports_check(const struct service_check *x, struct findings *ret)
                        "nvpair[@name='#health-aws']",
                        x->node);
     struct peers p = {x, ret, 0};
-    struct err ignored = {0};
+    struct err ignored = {};
     size_t n_others = 0;
 
     if (x->entrance.port == 0 || x->entrance.protocol == PROTOCOL_NONE) {
         return;
     }
-    while (others[n_others] != NULL) {
+    while (others[n_others] != nullptr) {
         n_others++;
     }
     /* A node that has just joined, or has just given the service up, reports its ports soon. */

@@ -10,8 +10,8 @@
 #include <sys/param.h>
 #include <sys/stat.h>
 
-#define SCRIPT_MAX  65536
-#define SCRIPTS_MAX 8
+constexpr int SCRIPT_MAX = 65536;
+constexpr int SCRIPTS_MAX = 8;
 
 #define NAME_CHARS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_"
 #define PATH_CHARS NAME_CHARS "./+@-"
@@ -37,13 +37,13 @@ struct scan {
 static bool
 is_among(const char *word, const char *const *words)
 {
-    while (*words != NULL && strcmp(*words, word) != 0) {
+    while (*words != nullptr && strcmp(*words, word) != 0) {
         words++;
     }
-    return *words != NULL;
+    return *words != nullptr;
 }
 
-#define IS_AMONG(word, ...) is_among((word), (const char *const[]){__VA_ARGS__, NULL})
+#define IS_AMONG(word, ...) is_among((word), (const char *const[]){__VA_ARGS__, nullptr})
 
 /* The content of these directories comes and goes, or is on NFS that may hang. */
 static bool
@@ -53,7 +53,7 @@ is_volatile(const char *path)
                                          "/var/lock", "/var/run", "/var/tmp", "/usr/sap"};
 
     for (size_t i = 0; i < ARRAY_LEN(places); i++) {
-        if (text_begins_with(path, places[i]) && strchr("/", path[strlen(places[i])]) != NULL) {
+        if (text_begins_with(path, places[i]) && strchr("/", path[strlen(places[i])]) != nullptr) {
             return true;
         }
     }
@@ -64,7 +64,8 @@ is_volatile(const char *path)
 static bool
 is_left_over(const char *path, enum path_use use)
 {
-    return use >= PATH_TARGET && (strstr(path, "/run/") != NULL || strstr(path, "/tmp/") != NULL);
+    return use >= PATH_TARGET &&
+           (strstr(path, "/run/") != nullptr || strstr(path, "/tmp/") != nullptr);
 }
 
 void
@@ -74,7 +75,7 @@ start_paths_add(struct start_paths *list, const char *path, enum path_use use, b
 
     if (path[0] == '\0' || path[0] == '-' || path[strspn(path, PATH_CHARS)] != '\0' ||
         (is_volatile(path) && !is_left_over(path, use)) ||
-        (path[0] != '/' && (use != PATH_RUN || strchr(path, '/') != NULL))) {
+        (path[0] != '/' && (use != PATH_RUN || strchr(path, '/') != nullptr))) {
         return;
     }
     for (struct start_path *p = list->items; p < list->items + list->n; p++) {
@@ -97,7 +98,7 @@ start_paths_done(struct start_paths *list)
         free(list->items[i].path);
     }
     free(list->items);
-    *list = (struct start_paths){0};
+    *list = (struct start_paths){};
 }
 
 /* --- words --- */
@@ -121,7 +122,7 @@ expand(const struct scan *s, const char *text, struct buf *ret)
     size_t has_brace = text[1] == '{' ? 1 : 0;
     size_t len = strspn(text + 1 + has_brace, NAME_CHARS);
 
-    for (size_t i = 0; s->script != NULL && i < ARRAY_LEN(own_directory); i++) {
+    for (size_t i = 0; s->script != nullptr && i < ARRAY_LEN(own_directory); i++) {
         if (text_begins_with(text, own_directory[i])) {
             buf_add(ret, s->script, (size_t)(strrchr(s->script, '/') - s->script));
             return strlen(own_directory[i]);
@@ -139,11 +140,11 @@ expand(const struct scan *s, const char *text, struct buf *ret)
 static const char *
 read_word(const struct scan *s, const char *text, struct buf *ret)
 {
-    while (strchr(BLANKS OPERATORS "<>", *text) == NULL) {
+    while (strchr(BLANKS OPERATORS "<>", *text) == nullptr) {
         if (*text == '$') {
             text += expand(s, text, ret);
         } else {
-            buf_add(ret, text, strchr("\"'", *text) == NULL ? 1 : 0);
+            buf_add(ret, text, strchr("\"'", *text) == nullptr ? 1 : 0);
             text++;
         }
     }
@@ -154,9 +155,9 @@ static void
 add(struct scan *s, const char *word, enum path_use use, bool is_required)
 {
     OCF_BUF struct buf path = BUF_INIT(SCRIPT_MAX);
-    bool is_relative = word[0] != '/' && strchr(word, '/') != NULL;
+    bool is_relative = word[0] != '/' && strchr(word, '/') != nullptr;
 
-    if (is_relative && s->directory != NULL) {
+    if (is_relative && s->directory != nullptr) {
         BUF_CAT(&path, s->directory, "/");
     }
     buf_adds(&path, is_relative && path.len > 0 && text_begins_with(word, "./") ? word + 2 : word);
@@ -169,7 +170,7 @@ take_target(struct scan *s, char *word)
     char *slash = strrchr(word, '/');
 
     add(s, word, PATH_TARGET, false);
-    if (slash != NULL && slash != word) {
+    if (slash != nullptr && slash != word) {
         *slash = '\0';
         add(s, word, PATH_WRITTEN, false);
     }
@@ -210,9 +211,9 @@ take_argument(struct scan *s, const char *word)
 
     if (s->command == CD) {
         free(s->directory);
-        s->directory = word[0] == '/' ? must_have(strdup(word)) : NULL;
+        s->directory = word[0] == '/' ? must_have(strdup(word)) : nullptr;
     }
-    add(s, value == NULL ? word : value + 1,
+    add(s, value == nullptr ? word : value + 1,
         s->command == CREATES     ? PATH_MADE
         : s->command == ARGUMENTS ? PATH_NAMED
                                   : PATH_READ,
@@ -223,7 +224,7 @@ static void
 scan_text(struct start_paths *list, const char *script, const char *text)
 {
     struct scan s = {
-        .list = list, .script = script, .is_command = true, .is_first = script == NULL};
+        .list = list, .script = script, .is_command = true, .is_first = script == nullptr};
     bool is_target = false;
 
     while (*(text += strspn(text, BLANKS)) != '\0') {
@@ -234,11 +235,11 @@ scan_text(struct start_paths *list, const char *script, const char *text)
             end = strchrnul(text, '\n');
         } else if (text_begins_with(text, "\\\n")) {
             end++;
-        } else if (strchr("<>", *text) != NULL) {
+        } else if (strchr("<>", *text) != nullptr) {
             is_target = *text == '>';
             end += text[1] == '&' ? 1 + strspn(text + 2, "0123456789-") : 0;
             is_target = is_target && text[1] != '&';
-        } else if (strchr(OPERATORS, *text) != NULL) {
+        } else if (strchr(OPERATORS, *text) != nullptr) {
             s.is_command = true;
             s.is_first = false;
         } else if ((end = read_word(&s, text, &word)) != text && word.len > 0) {
@@ -276,8 +277,8 @@ read_script(const char *path, struct buf *ret)
                            : open(path, O_RDONLY | O_CLOEXEC);
     const char *text = fd < 0 || buf_read(ret, fd) < 0 ? "" : buf_str(ret);
 
-    return text_begins_with(text, "#!") ? memmem(text, strcspn(text, "\n"), "sh", 2) != NULL
-                                        : text[0] != '\0' && strstr(path, ".sh") != NULL;
+    return text_begins_with(text, "#!") ? memmem(text, strcspn(text, "\n"), "sh", 2) != nullptr
+                                        : text[0] != '\0' && strstr(path, ".sh") != nullptr;
 }
 
 void
@@ -286,7 +287,7 @@ start_paths_of_command(struct start_paths *list, const char *line)
     size_t first = list->n;
     size_t n_scripts = 0;
 
-    scan_text(list, NULL, line);
+    scan_text(list, nullptr, line);
     for (size_t i = first; i < list->n && n_scripts < SCRIPTS_MAX; i++) {
         OCF_BUF struct buf text = BUF_INIT_SECRET(SCRIPT_MAX);
 

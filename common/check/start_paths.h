@@ -2,7 +2,6 @@
 #ifndef OCF_AWS_START_PATHS_H
 #define OCF_AWS_START_PATHS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /*
@@ -11,7 +10,7 @@
  * and one that it invents is missing on all nodes alike, which is no finding.
  */
 
-#define START_PATHS_MAX 48
+constexpr int START_PATHS_MAX = 48;
 
 enum path_use {
     PATH_NAMED,   /* as an argument */

@@ -16,13 +16,13 @@ check_units(const char *root, const char *pattern, const char *suffix, bool is_e
             const char *resource, struct findings *ret)
 {
     char path[PATH_MAX];
-    glob_t found = {0};
+    glob_t found = {};
 
     (void)snprintf(path, sizeof(path),
                    "%s/etc/systemd/system/{multi-user,default,graphical}.target.wants/%s%s", root,
                    pattern, suffix);
     /* The name of a unit may have backslashes. */
-    if (glob(path, GLOB_BRACE | GLOB_NOESCAPE, NULL, &found) == 0) {
+    if (glob(path, GLOB_BRACE | GLOB_NOESCAPE, nullptr, &found) == 0) {
         for (size_t i = 0; i < found.gl_pathc; i++) {
             char *unit = strrchr(found.gl_pathv[i], '/') + 1;
 
@@ -42,11 +42,11 @@ static bool
 has_file_on(const char *process, dev_t device)
 {
     char pattern[PATH_MAX];
-    glob_t found = {0};
+    glob_t found = {};
     bool has_one = false;
 
     (void)snprintf(pattern, sizeof(pattern), "%s/fd/*", process);
-    if (glob(pattern, 0, NULL, &found) == 0) {
+    if (glob(pattern, 0, nullptr, &found) == 0) {
         for (size_t i = 0; i < found.gl_pathc; i++) {
             struct stat status;
 
@@ -67,7 +67,7 @@ nfsdcld_uses_own_disk(const char *root)
 {
     char path[PATH_MAX];
     struct stat own_disk;
-    glob_t found = {0};
+    glob_t found = {};
     bool does = false;
 
     (void)snprintf(path, sizeof(path), "%s/var/lib", root);
@@ -75,7 +75,7 @@ nfsdcld_uses_own_disk(const char *root)
         return false;
     }
     (void)snprintf(path, sizeof(path), "%s/proc/[0-9]*", root);
-    if (glob(path, GLOB_NOSORT, NULL, &found) == 0) {
+    if (glob(path, GLOB_NOSORT, nullptr, &found) == 0) {
         for (size_t i = 0; i < found.gl_pathc && !does; i++) {
             OCF_BUF struct buf name = BUF_INIT(64);
 
@@ -100,11 +100,11 @@ system_services_check(const struct cib *c, const struct xml_node *resource, cons
         check_units(root, own_unit, ".service", true, resource_id(resource), ret);
         check_units(root, own_unit, "", true, resource_id(resource), ret);
     }
-    for (const char *const *unit = service->units; *unit != NULL; unit++) {
+    for (const char *const *unit = service->units; *unit != nullptr; unit++) {
         check_units(root, *unit, ".service", service->is_exclusive, resource_id(resource), ret);
     }
     if (resource_has_type(c, resource, "nfsserver") &&
-        resource_parameter(c, resource, "nfs_shared_infodir", NULL) != NULL &&
+        resource_parameter(c, resource, "nfs_shared_infodir", nullptr) != nullptr &&
         nfsdcld_uses_own_disk(root)) {
         FINDING(ret, "nfs-clients-kept-locally", "resource", resource_id(resource));
     }

@@ -56,7 +56,8 @@ fences_at_level(const struct cib *c, const struct xml_node *resource, const char
     const char *otherwise = resource_parameter(c, resource, "OCF_CHECK_LEVEL", "0");
     OCF_FREE const struct xml_node **monitors = resource_operations(resource, "monitor");
 
-    for (size_t i = 0; resource_has_type(c, resource, "Filesystem") && monitors[i] != NULL; i++) {
+    for (size_t i = 0; resource_has_type(c, resource, "Filesystem") && monitors[i] != nullptr;
+         i++) {
         const struct xml_node *op = monitors[i];
 
         if (resource_op_interval_ms(c, op) > 0 &&
@@ -79,7 +80,7 @@ is_check(const struct cib *c, const struct xml_node *resource)
 static bool
 is_check_on_each_node(const struct cib *c, const struct xml_node *resource)
 {
-    return is_check(c, resource) && xml_select(resource, "ancestor::clone") != NULL;
+    return is_check(c, resource) && xml_select(resource, "ancestor::clone") != nullptr;
 }
 
 /* Return the directory of the volume to which a check writes. */
@@ -100,7 +101,7 @@ below(const char *path, const char *directory)
     }
     if (directory[0] != '/' || strncmp(path, directory, length) != 0 ||
         (path[length] != '/' && path[length] != '\0')) {
-        return NULL;
+        return nullptr;
     }
     return path + length + strspn(path + length, "/");
 }
@@ -110,7 +111,7 @@ is_same_directory(const char *path, const char *directory)
 {
     const char *rest = below(path, directory);
 
-    return rest != NULL && rest[0] == '\0';
+    return rest != nullptr && rest[0] == '\0';
 }
 
 /* The file systems of this node decide. If a directory does not exist here, the names do. */
@@ -123,7 +124,7 @@ is_on_volume_of(const char *path, const char *directory)
     if (stat(path, &one) == 0 && stat(directory, &other) == 0) {
         return one.st_dev == other.st_dev;
     }
-    return below(path, directory) != NULL;
+    return below(path, directory) != nullptr;
 }
 
 /* --- volumes ---------------------------------------------------------------------------------- */
@@ -140,7 +141,7 @@ check_filesystem(const struct cib *c, const struct xml_node *const *all,
         is_bind_mount(c, resource) || has_option(c, resource, "ro")) {
         return;
     }
-    for (size_t i = 0; all[i] != NULL; i++) {
+    for (size_t i = 0; all[i] != nullptr; i++) {
         if (is_check(c, all[i]) &&
             (all[i] == resource || is_same_directory(checked_directory(c, all[i]), directory))) {
             return;
@@ -155,9 +156,9 @@ is_mounted_at_boot(const struct cib *c, const struct xml_node *const *all, const
 {
     struct stat status;
 
-    for (size_t i = 0; all[i] != NULL; i++) {
+    for (size_t i = 0; all[i] != nullptr; i++) {
         if (resource_has_type(c, all[i], "Filesystem") &&
-            below(path, resource_parameter(c, all[i], "directory", "")) != NULL) {
+            below(path, resource_parameter(c, all[i], "directory", "")) != nullptr) {
             return false;
         }
     }
@@ -181,7 +182,7 @@ check_database(const struct cib *c, const struct xml_node *const *all,
     if (!is_replicated && !is_mounted_at_boot(c, all, data)) {
         return;
     }
-    for (size_t i = 0; all[i] != NULL; i++) {
+    for (size_t i = 0; all[i] != nullptr; i++) {
         const char *directory = checked_directory(c, all[i]);
 
         if (is_replicated ? !is_check_on_each_node(c, all[i]) : !is_check(c, all[i])) {
@@ -206,7 +207,7 @@ static void
 check_drbd(const struct cib *c, const struct xml_node *const *all, const struct xml_node *resource,
            struct findings *ret)
 {
-    for (size_t i = 0; all[i] != NULL; i++) {
+    for (size_t i = 0; all[i] != nullptr; i++) {
         if (is_check_on_each_node(c, all[i])) {
             return;
         }
@@ -221,10 +222,10 @@ check_filesystem_on_drbd(const struct cib *c, const struct xml_node *const *all,
 {
     const char *directory = resource_parameter(c, resource, "directory", "");
 
-    for (size_t i = 0; all[i] != NULL; i++) {
+    for (size_t i = 0; all[i] != nullptr; i++) {
         bool is_on_top =
             all[i] == resource ||
-            (is_bind_mount(c, all[i]) && below(checked_directory(c, all[i]), directory) != NULL);
+            (is_bind_mount(c, all[i]) && below(checked_directory(c, all[i]), directory) != nullptr);
 
         if (is_on_top && is_check(c, all[i])) {
             FINDING(ret, "check-on-drbd", "resource", resource_id(resource), "check",
@@ -254,9 +255,9 @@ volume_settings_check(const struct cib *c, struct findings *ret)
 {
     OCF_FREE const struct xml_node **all = xml_select_all(c->resources, ".//primitive");
     /* A mount by label or through LVM may be on top of DRBD, where a check does harm. */
-    bool has_drbd = xml_select(c->resources, ".//*[@type='drbd']") != NULL;
+    bool has_drbd = xml_select(c->resources, ".//*[@type='drbd']") != nullptr;
 
-    for (size_t i = 0; all[i] != NULL; i++) {
+    for (size_t i = 0; all[i] != nullptr; i++) {
         check_provider(c, all[i], has_drbd, ret);
         if (resource_has_type(c, all[i], "drbd")) {
             check_drbd(c, all, all[i], ret);
@@ -265,7 +266,7 @@ volume_settings_check(const struct cib *c, struct findings *ret)
         } else if (text_begins_with(resource_parameter(c, all[i], "device", ""), "/dev/drbd")) {
             check_filesystem_on_drbd(c, all, all[i], ret);
         }
-        for (const struct known_data *d = known_service_of(c, all[i])->data; d->volume != NULL;
+        for (const struct known_data *d = known_service_of(c, all[i])->data; d->volume != nullptr;
              d++) {
             check_database(c, all, all[i], d, ret);
         }

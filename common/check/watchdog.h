@@ -2,8 +2,8 @@
 #ifndef OCF_AWS_WATCHDOG_H
 #define OCF_AWS_WATCHDOG_H
 
-#include "check/finding.h"
 #include "cluster/cib.h"
+#include "findings/finding.h"
 
 /* The checks for nodes that reset themselves by a watchdog: sbd without disks. */
 

@@ -31,10 +31,10 @@ parse_corosync(char *lines, struct watchdog_node *ret)
     uint64_t consensus_ms = 0;
     uint64_t token_ms = 0;
     bool in_heuristics = false; /* this section has its own timeout and sync_timeout */
-    const char *name = NULL;
-    const char *value = NULL;
+    const char *name = nullptr;
+    const char *value = nullptr;
 
-    while ((name = config_next_setting(&lines, ":{", &value)) != NULL) {
+    while ((name = config_next_setting(&lines, ":{", &value)) != nullptr) {
         in_heuristics = strcmp(name, "heuristics") == 0 || (in_heuristics && name[0] != '}');
         if (in_heuristics) {
             continue;
@@ -59,10 +59,10 @@ parse_sbd(char *lines, struct watchdog_node *ret)
     bool has_disks = false;
     bool is_delayed = false;
     uint64_t delay_ms = 0;
-    const char *name = NULL;
-    const char *value = NULL;
+    const char *name = nullptr;
+    const char *value = nullptr;
 
-    while ((name = config_next_setting(&lines, "=", &value)) != NULL) {
+    while ((name = config_next_setting(&lines, "=", &value)) != nullptr) {
         take_number(name, value, "SBD_WATCHDOG_TIMEOUT", &ret->watchdog_s);
         delay = strcmp(name, "SBD_DELAY_START") == 0 ? value : delay;
         has_disks = strcmp(name, "SBD_DEVICE") == 0 ? value[0] != '\0' : has_disks;
@@ -78,14 +78,14 @@ parse_sbd(char *lines, struct watchdog_node *ret)
 static void
 parse_drop_ins(char *lines, struct watchdog_node *ret)
 {
-    const char *name = NULL;
-    const char *value = NULL;
+    const char *name = nullptr;
+    const char *value = nullptr;
 
-    while ((name = config_next_setting(&lines, "=", &value)) != NULL) {
+    while ((name = config_next_setting(&lines, "=", &value)) != nullptr) {
         const char *command = strstr(value, "sleep ");
         uint64_t ms = 0;
 
-        if (strcmp(name, "ExecStartPre") == 0 && command != NULL &&
+        if (strcmp(name, "ExecStartPre") == 0 && command != nullptr &&
             parse_duration(command + strlen("sleep "), &ms)) {
             ret->start_delay_s += ms / MS_PER_S;
         }

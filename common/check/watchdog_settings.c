@@ -10,7 +10,7 @@
 #include <sys/param.h>
 
 /* sbd feeds the watchdog for 5 s after the loss of quorum. */
-#define GRACE_S 5
+constexpr int GRACE_S = 5;
 
 /* XPath of the fencing levels that have a device. The argument is the device's id. */
 #define LEVELS_WITH "fencing-topology/*[contains(concat(',', @devices, ','), ',%s,')]"
@@ -131,9 +131,9 @@ static const struct xml_node *
 level_after(const struct cib *c, const char *device)
 {
     OCF_FREE const struct xml_node **levels = xml_select_all(c->root, LEVELS_WITH, device);
-    const struct xml_node *later = NULL;
+    const struct xml_node *later = nullptr;
 
-    for (size_t i = 0; levels[i] != NULL && later == NULL; i++) {
+    for (size_t i = 0; levels[i] != nullptr && later == nullptr; i++) {
         const struct xml_node *l = levels[i];
 
         later = xml_select(l,
@@ -149,7 +149,7 @@ level_after(const struct cib *c, const char *device)
 bool
 watchdog_has_next_level(const struct cib *c, const struct xml_node *device)
 {
-    return level_after(c, cib_attribute(device, "id")) != NULL;
+    return level_after(c, cib_attribute(device, "id")) != nullptr;
 }
 
 /* Return the time after which the agent fails by itself, or 0 if only Pacemaker limits it. */
@@ -180,7 +180,7 @@ check_first_level(const struct cib *c, const struct xml_node *device, struct fin
     uint64_t ms = duration_ms(timeout);
     uint64_t runs = 0;
 
-    if (cib_parameter(device, "next_level_after") != NULL && limit_ms >= ms) {
+    if (cib_parameter(device, "next_level_after") != nullptr && limit_ms >= ms) {
         FINDING(ret, "killed-before-next-level", "device", id, "parameter", timeout_name, "value",
                 timeout, "allowed", NUMBER(seconds(limit_ms)));
     }
@@ -208,8 +208,8 @@ check_device_delays(const struct cib *c, const struct xml_node *device, struct f
     const char *id = cib_attribute(device, "id");
     const char *limit = cib_setting(device, "instance_attributes", "pcmk_action_limit", "1");
     /* A device with a location constraint is taken to be one of the devices for a single node. */
-    bool is_constrained =
-        xml_select(c->root, "constraints/*[@then='%s' or (@node and @rsc='%s')]", id, id) != NULL;
+    bool is_constrained = xml_select(c->root, "constraints/*[@then='%s' or (@node and @rsc='%s')]",
+                                     id, id) != nullptr;
 
     if (strcmp(limit, "1") == 0) {
         FINDING(ret, "fencing-waits-for-monitor", "device", id);
@@ -242,16 +242,16 @@ check_levels(const struct cib *c, const struct watchdog_node *n, struct findings
     const char *name = watchdog_property(c);
     uint64_t longest_ms = 0;
 
-    if (level != NULL && !watchdog_is_used(c)) {
+    if (level != nullptr && !watchdog_is_used(c)) {
         FINDING(ret, "watchdog-level-fails", "property", name, "value", cib_property(c, name, "0"),
                 "allowed", NUMBER(reset_time_s(n)));
     }
-    if (later != NULL) {
+    if (later != nullptr) {
         FINDING(ret, "watchdog-level-not-last", "device", cib_attribute(later, "devices"), "level",
                 cib_attribute(later, "index"));
         return 0;
     }
-    for (size_t i = 0; c->devices != NULL && c->devices[i] != NULL; i++) {
+    for (size_t i = 0; c->devices != nullptr && c->devices[i] != nullptr; i++) {
         if (cib_is_for_ec2(c->devices[i]) && watchdog_has_next_level(c, c->devices[i])) {
             uint64_t ms = check_first_level(c, c->devices[i], ret);
 

@@ -14,14 +14,14 @@
 struct deadline
 cib_deadline(struct deadline action)
 {
-    return deadline_in(&clock_system, NULL, MIN(deadline_left_ms(action), CIB_LIMIT_MS),
+    return deadline_in(&clock_system, nullptr, MIN(deadline_left_ms(action), CIB_LIMIT_MS),
                        action.cancel_fd);
 }
 
 int
 cib_ask(const char *const argv[], struct deadline d, struct buf *output, struct err *e)
 {
-    int rc = program_run(argv, NULL, cib_deadline(d), output, e);
+    int rc = program_run(argv, nullptr, cib_deadline(d), output, e);
 
     return rc > 0 ? err_set(e, ERR_SYSTEM, "%s finds no cluster (exit code %d)", argv[0], rc) : rc;
 }
@@ -33,9 +33,9 @@ cib_parse_output(const char *program, const struct buf *output, struct xml_docum
     const char *text = buf_str(output);
     const char *last = strrchr(text, '>');
     const char *line = text[0] == '<' ? text : strstr(text, "\n<");
-    const char *first = line == NULL ? NULL : strchr(line, '<');
+    const char *first = line == nullptr ? nullptr : strchr(line, '<');
 
-    if (first == NULL || last == NULL || last < first) {
+    if (first == nullptr || last == nullptr || last < first) {
         return err_set(e, ERR_MALFORMED, "%s prints no XML", program);
     }
     return xml_parse(first, (size_t)(last - first) + 1, ret, e);
@@ -53,13 +53,13 @@ cib_ask_xml(const char *const argv[], struct deadline d, struct xml_document **r
 static int
 find_sections(struct cib *c, struct err *e)
 {
-    const struct xml_node *whole = xml_select(xml_root(c->document, NULL), "self::cib | cib");
+    const struct xml_node *whole = xml_select(xml_root(c->document, nullptr), "self::cib | cib");
 
-    c->root = whole == NULL ? xml_root(c->document, NULL) : xml_find(whole, "configuration");
+    c->root = whole == nullptr ? xml_root(c->document, nullptr) : xml_find(whole, "configuration");
     c->status = xml_find(whole, "status");
     c->resources = xml_find(c->root, "resources");
     c->nodes = xml_find(c->root, "nodes");
-    if (c->resources == NULL || c->nodes == NULL) {
+    if (c->resources == nullptr || c->nodes == nullptr) {
         return err_set(e, ERR_MALFORMED, "cibadmin shows no resources or no nodes");
     }
     c->devices = xml_select_all(c->resources, ".//*[@class='stonith']");
@@ -69,9 +69,9 @@ find_sections(struct cib *c, struct err *e)
 int
 cib_read(struct deadline d, struct cib *ret, struct err *e)
 {
-    static const char *const argv[] = {"cibadmin", "--query", "--scope=configuration", NULL};
+    static const char *const argv[] = {"cibadmin", "--query", "--scope=configuration", nullptr};
 
-    *ret = (struct cib){0};
+    *ret = (struct cib){};
     TRY(cib_ask_xml(argv, d, &ret->document, e));
     return find_sections(ret, e);
 }
@@ -79,9 +79,9 @@ cib_read(struct deadline d, struct cib *ret, struct err *e)
 int
 cib_read_all(struct deadline d, struct cib *ret, struct err *e)
 {
-    static const char *const argv[] = {"cibadmin", "--query", NULL};
+    static const char *const argv[] = {"cibadmin", "--query", nullptr};
 
-    *ret = (struct cib){0};
+    *ret = (struct cib){};
     TRY(cib_ask_xml(argv, d, &ret->document, e));
     return find_sections(ret, e);
 }
@@ -91,17 +91,18 @@ cib_read_file(const char *path, struct deadline d, struct cib *ret, struct err *
 {
     OCF_BUF struct buf variable = BUF_INIT(CIB_OUTPUT_MAX);
 
-    *ret = (struct cib){0};
+    *ret = (struct cib){};
     BUF_CAT(&variable, "CIB_file=", path);
-    TRY(cib_ask_xml((const char *const[]){"env", buf_str(&variable), "cibadmin", "--query", NULL},
-                    d, &ret->document, e));
+    TRY(cib_ask_xml(
+        (const char *const[]){"env", buf_str(&variable), "cibadmin", "--query", nullptr}, d,
+        &ret->document, e));
     return find_sections(ret, e);
 }
 
 int
 cib_parse(const char *text, size_t len, struct cib *ret, struct err *e)
 {
-    *ret = (struct cib){0};
+    *ret = (struct cib){};
     TRY(xml_parse(text, len, &ret->document, e));
     return find_sections(ret, e);
 }
@@ -110,7 +111,7 @@ void
 cib_copy(const struct cib *c, struct cib *ret)
 {
     *ret = (struct cib){.document = xml_duplicate(c->root)};
-    (void)find_sections(ret, NULL);
+    (void)find_sections(ret, nullptr);
 }
 
 void
@@ -118,7 +119,7 @@ cib_done(struct cib *c)
 {
     free(c->devices);
     xml_done(&c->document);
-    *c = (struct cib){0};
+    *c = (struct cib){};
 }
 
 const char *
@@ -126,7 +127,7 @@ cib_attribute(const struct xml_node *n, const char *name)
 {
     const char *value = xml_attribute(n, name);
 
-    return value == NULL ? "" : value;
+    return value == nullptr ? "" : value;
 }
 
 bool
@@ -140,7 +141,7 @@ cib_setting(const struct xml_node *n, const char *set_name, const char *name, co
 {
     const struct xml_node *pair = xml_select(n, "%s/*[@name='%s']", set_name, name);
 
-    return pair == NULL ? otherwise : cib_attribute(pair, "value");
+    return pair == nullptr ? otherwise : cib_attribute(pair, "value");
 }
 
 const char *
@@ -148,7 +149,7 @@ cib_parameter(const struct xml_node *n, const char *name)
 {
     const char *value = cib_setting(n, "instance_attributes", name, "");
 
-    return value[0] == '\0' ? NULL : value;
+    return value[0] == '\0' ? nullptr : value;
 }
 
 const struct xml_node *
@@ -163,8 +164,8 @@ cib_node_attribute(const struct cib *c, const char *node, const char *name)
 {
     const struct xml_node *pair = cib_transient(c, node, name);
 
-    return pair != NULL ? cib_attribute(pair, "value")
-                        : cib_parameter(xml_select(c->nodes, "node[@uname='%s']", node), name);
+    return pair != nullptr ? cib_attribute(pair, "value")
+                           : cib_parameter(xml_select(c->nodes, "node[@uname='%s']", node), name);
 }
 
 uint64_t
@@ -178,10 +179,10 @@ cib_number(const struct xml_node *n, const char *name)
 int
 cib_score(const char *text)
 {
-    int sign = text != NULL && text[0] == '-' ? -1 : 1;
+    int sign = text != nullptr && text[0] == '-' ? -1 : 1;
     uint64_t score = 0;
 
-    if (text == NULL) {
+    if (text == nullptr) {
         return 0;
     }
     text += text[0] == '+' || text[0] == '-';
@@ -196,18 +197,18 @@ cib_boolean(const char *text, bool otherwise)
 {
     bool value = false;
 
-    return text != NULL && parse_boolean(text, &value) ? value : otherwise;
+    return text != nullptr && parse_boolean(text, &value) ? value : otherwise;
 }
 
 uint64_t
 cib_time_ms(const char *text)
 {
-    struct tm tm = {0};
+    struct tm tm = {};
     const char *rest = strptime(text, "%Y-%m-%d %H:%M:%S", &tm);
-    size_t len = rest == NULL ? 0 : strspn(rest, ".0123456789");
+    size_t len = rest == nullptr ? 0 : strspn(rest, ".0123456789");
     int64_t ms = 0;
 
-    if (rest == NULL || strptime(rest + len, " %z", &tm) == NULL) {
+    if (rest == nullptr || strptime(rest + len, " %z", &tm) == nullptr) {
         return 0;
     }
     for (size_t i = 1; i <= 3; i++) {
@@ -223,7 +224,7 @@ cib_duration_ms(const char *text)
 {
     uint64_t ms = 0;
 
-    return text != NULL && parse_duration(text, &ms) ? ms : 0;
+    return text != nullptr && parse_duration(text, &ms) ? ms : 0;
 }
 
 const struct xml_node *
@@ -241,7 +242,7 @@ cib_property(const struct cib *c, const char *name, const char *otherwise)
 const char *
 cib_property_name(const struct cib *c, const char *new_name, const char *old_name)
 {
-    return cib_property(c, new_name, NULL) != NULL ? new_name : old_name;
+    return cib_property(c, new_name, nullptr) != nullptr ? new_name : old_name;
 }
 
 bool

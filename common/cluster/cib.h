@@ -8,10 +8,10 @@
 
 /* --- the programs of the cluster -------------------------------------------------------------- */
 
-#define CIB_OUTPUT_MAX (16 * 1024 * 1024)
+constexpr int CIB_OUTPUT_MAX = 16 * 1024 * 1024;
 
 /* Time limit for each of Pacemaker's tools, which block if the cluster daemons hang. */
-#define CIB_LIMIT_MS 5000
+constexpr int CIB_LIMIT_MS = 5000;
 
 /*!
  * \brief Return the deadline for one of Pacemaker's tools: CIB_LIMIT_MS from now, or the deadline
@@ -112,7 +112,7 @@ const char *cib_node_attribute(const struct cib *c, const char *node, const char
 /*! \brief Return an XML attribute as a number, or 0 if it is none. */
 uint64_t cib_number(const struct xml_node *n, const char *name);
 
-#define CIB_INFINITY 1000000
+constexpr int CIB_INFINITY = 1000000;
 
 /*! \brief Parse a score. NULL and any text that is no score count as 0. */
 int cib_score(const char *text);

@@ -6,7 +6,7 @@
 
 #include <stdio.h>
 
-#define LIMIT_MS 5000
+constexpr int LIMIT_MS = 5000;
 
 /* The entry has the instance of the original by which this node has found itself a copy. */
 #define CACHE_KEY "copy-of"
@@ -72,20 +72,20 @@ may_be_hidden(const struct facts *f, const struct cluster_node *node)
 static const struct cluster_node *
 find_original(const struct facts *f)
 {
-    const struct cluster_node *ret = NULL;
+    const struct cluster_node *ret = nullptr;
 
     for (size_t k = 0; k < f->nodes->n; k++) {
         const struct cluster_node *n = &f->nodes->items[k];
         const struct ec2_listed_instance *i = ec2_find_instance(&f->recorded, n->instance);
-        bool is_running = i != NULL && i->state == EC2_INSTANCE_RUNNING;
-        bool may_return =
-            i != NULL && f->known != NULL && n == f->known && i->state != EC2_INSTANCE_TERMINATED;
+        bool is_running = i != nullptr && i->state == EC2_INSTANCE_RUNNING;
+        bool may_return = i != nullptr && f->known != nullptr && n == f->known &&
+                          i->state != EC2_INSTANCE_TERMINATED;
 
         if ((is_running || may_return) && is_outside(f, n, i)) {
-            ret = ret == NULL ? n : ret;
+            ret = ret == nullptr ? n : ret;
         } else if (n != f->own && n->is_member && n->instance[0] != '\0' &&
-                   (i == NULL ? may_be_hidden(f, n) : is_running)) {
-            return NULL;
+                   (i == nullptr ? may_be_hidden(f, n) : is_running)) {
+            return nullptr;
         }
     }
     return ret;
@@ -97,9 +97,9 @@ static int
 read_vpc(struct aws_client *client, const struct own_instance *own, struct deadline d,
          struct facts *f, struct err *e)
 {
-    struct instance_nic nic = {0};
+    struct instance_nic nic = {};
 
-    TRY(own->is_listed ? 0 : aws_client_nic(client, NULL, d, &nic, e));
+    TRY(own->is_listed ? 0 : aws_client_nic(client, nullptr, d, &nic, e));
     (void)snprintf(f->vpc_id, sizeof(f->vpc_id), "%s", own->is_listed ? own->vpc_id : nic.vpc_id);
     return 0;
 }
@@ -110,8 +110,8 @@ read_recorded(struct aws_client *client, struct deadline d, struct facts *f, str
 {
     OCF_FREE const char **ids = NEW(const char *, f->nodes->n);
     struct ec2_instance_query query = {.filter = EC2_FILTER_ID, .values = ids};
-    struct aws_session *session = NULL;
-    const char *region = NULL;
+    struct aws_session *session = nullptr;
+    const char *region = nullptr;
 
     for (const struct cluster_node *n = f->nodes->items; n < f->nodes->items + f->nodes->n; n++) {
         if (n->instance[0] != '\0' && n->n_addresses > 0) {
@@ -124,7 +124,7 @@ read_recorded(struct aws_client *client, struct deadline d, struct facts *f, str
     TRY(aws_client_session(client, d, &session, e));
     region = has_left_vpc(f) && f->own->region[0] != '\0' ? f->own->region : session->region;
     /* The parameter role_arn is for the account of other objects. */
-    TRY(aws_client_session_as(client, region, NULL, d, &session, e));
+    TRY(aws_client_session_as(client, region, nullptr, d, &session, e));
     return ec2_describe_instances(session, &query, &f->recorded, d, e);
 }
 
@@ -160,7 +160,7 @@ recall_original(const struct aws_client *client, const struct cluster_nodes *nod
 
     return cache_get(client->cache, CACHE_KEY, &id) && id.len > 0
                ? cluster_nodes_find_instance(nodes, buf_str(&id))
-               : NULL;
+               : nullptr;
 }
 
 /* --- for callers ---------------------------------------------------------------------------- */
@@ -180,12 +180,12 @@ enum cluster_origin
 cluster_copy_check(struct aws_client *client, struct cluster_nodes *nodes,
                    const struct own_instance *own, struct deadline d, struct err *e)
 {
-    const struct cluster_node *original = NULL;
+    const struct cluster_node *original = nullptr;
     int rc = 0;
 
     /* A node outside EC2 has neither an instance nor a record, so this holds for it too. */
     nodes->keeps_records = false;
-    if (own->node == NULL || strcmp(own->node->instance, own->id) == 0) {
+    if (own->node == nullptr || strcmp(own->node->instance, own->id) == 0) {
         return CLUSTER_IS_ORIGINAL;
     }
     original = recall_original(client, nodes);
@@ -195,11 +195,11 @@ cluster_copy_check(struct aws_client *client, struct cluster_nodes *nodes,
     if (rc < 0) {
         log_info("it is not known whether this cluster is a copy: %s", e->text);
     }
-    nodes->keeps_records = rc < 0 || original != NULL;
-    if (original == NULL && rc < 0) {
+    nodes->keeps_records = rc < 0 || original != nullptr;
+    if (original == nullptr && rc < 0) {
         return CLUSTER_MAY_BE_COPY;
     }
-    if (original == NULL) {
+    if (original == nullptr) {
         cache_drop(client->cache, CACHE_KEY);
         return CLUSTER_IS_ORIGINAL;
     }
@@ -217,7 +217,7 @@ cluster_copy_require_original_off(struct aws_client *client, const struct cluste
     struct facts f = {.nodes = nodes, .own = own->node};
     int rc = 0;
 
-    if (own->node == NULL) {
+    if (own->node == nullptr) {
         return 0; /* no record belongs to this host, so it is no copy */
     }
     TRY(read_facts(client, own, d, &f, e));
@@ -225,8 +225,8 @@ cluster_copy_require_original_off(struct aws_client *client, const struct cluste
         const struct cluster_node *n = &nodes->items[k];
         const struct ec2_listed_instance *i = ec2_find_instance(&f.recorded, n->instance);
 
-        if (i != NULL && i->state != EC2_INSTANCE_STOPPED && i->state != EC2_INSTANCE_TERMINATED &&
-            is_outside(&f, n, i)) {
+        if (i != nullptr && i->state != EC2_INSTANCE_STOPPED &&
+            i->state != EC2_INSTANCE_TERMINATED && is_outside(&f, n, i)) {
             rc = err_set(e, ERR_CONFLICT, "the original %s on %s is %s", n->name, n->instance,
                          ec2_instance_state_name(i->state));
         }

@@ -32,11 +32,11 @@ cmap_value(const struct buf *cmap, const char *list, uint64_t n, const char *key
            char ret[CLUSTER_NODE_NAME_MAX])
 {
     char start[96];
-    const char *line = NULL;
+    const char *line = nullptr;
 
     (void)snprintf(start, sizeof(start), "\n%s.%llu.%s (", list, (unsigned long long)n, key);
     line = strstr(buf_str(cmap), start);
-    if (line == NULL || sscanf(line, "%*[^=]=%*1[ ]%255[^\n]", ret) != 1) {
+    if (line == nullptr || sscanf(line, "%*[^=]=%*1[ ]%255[^\n]", ret) != 1) {
         ret[0] = '\0';
     }
     return ret;
@@ -56,21 +56,21 @@ find_used_address(const struct buf *cmap, uint64_t id, unsigned link, struct add
 {
     char all[CLUSTER_NODE_NAME_MAX];
     char text[CLUSTER_NODE_NAME_MAX];
-    const char *found = NULL;
+    const char *found = nullptr;
 
     (void)snprintf(text, sizeof(text), "r(%u)", link);
     found = strstr(member_value(cmap, id, "ip", all), text);
-    return found != NULL && sscanf(found, "%*s ip(%255[^)]", text) == 1 && addr_parse(text, ret);
+    return found != nullptr && sscanf(found, "%*s ip(%255[^)]", text) == 1 && addr_parse(text, ret);
 }
 
 /* Resolve the name with getent, because getaddrinfo() has no timeout. */
 static bool
 resolve(const char *host, struct deadline d, struct addr *ret)
 {
-    const char *const getent[] = {"getent", "ahosts", host, NULL};
+    const char *const getent[] = {"getent", "ahosts", host, nullptr};
     OCF_BUF struct buf resolved = BUF_INIT(CIB_OUTPUT_MAX);
     char first[CLUSTER_NODE_NAME_MAX];
-    struct err e = {0};
+    struct err e = {};
 
     if (cib_ask(getent, d, &resolved, &e) < 0 || sscanf(buf_str(&resolved), "%255s", first) != 1 ||
         !addr_parse(first, ret)) {
@@ -105,7 +105,7 @@ find_addresses(const struct buf *cmap, unsigned i, struct deadline d, struct clu
 static uint64_t
 id_of_address(const struct buf *cmap, const struct cluster_node *node)
 {
-    bool clears_bit = strstr(buf_str(cmap), "\n" CLEAR_HIGH_BIT " (str) = yes") != NULL;
+    bool clears_bit = strstr(buf_str(cmap), "\n" CLEAR_HIGH_BIT " (str) = yes") != nullptr;
     uint32_t id = 0;
 
     if (node->addresses[0].family == AF_INET) {
@@ -125,9 +125,9 @@ has_joined(const struct buf *cmap, uint64_t id)
 bool
 cluster_node_is_still_member(const struct cluster_node *node, struct deadline d)
 {
-    static const char *const argv[] = {"corosync-cmapctl", MEMBERS_3 ".", MEMBERS_2 ".", NULL};
+    static const char *const argv[] = {"corosync-cmapctl", MEMBERS_3 ".", MEMBERS_2 ".", nullptr};
     OCF_BUF struct buf cmap = BUF_INIT(CIB_OUTPUT_MAX);
-    struct err e = {0};
+    struct err e = {};
 
     buf_adds(&cmap, "\n");
     return cib_ask(argv, d, &cmap, &e) == 0 && has_joined(&cmap, node->corosync_id);
@@ -141,13 +141,13 @@ static int
 read_members(struct deadline d, struct cluster_nodes *ret, struct err *e)
 {
     static const char *const argv[] = {"corosync-cmapctl", "nodelist.",    MEMBERS_3 ".",
-                                       MEMBERS_2 ".",      CLEAR_HIGH_BIT, NULL};
+                                       MEMBERS_2 ".",      CLEAR_HIGH_BIT, nullptr};
     OCF_BUF struct buf cmap = BUF_INIT(CIB_OUTPUT_MAX);
 
     buf_adds(&cmap, "\n");
     TRY(cib_ask(argv, d, &cmap, e));
     for (unsigned i = 0; i < CLUSTER_NODES_MAX; i++) {
-        struct cluster_node new = {0};
+        struct cluster_node new = {};
         char text[CLUSTER_NODE_NAME_MAX];
         bool has_id =
             parse_number(cmap_value(&cmap, "nodelist.node", i, "nodeid", text), &new.corosync_id);
@@ -171,14 +171,15 @@ static int
 read_configured(const struct cluster_nodes *members, struct deadline d, struct cluster_nodes *ret,
                 struct err *e)
 {
-    static const char *const argv[] = {"cibadmin", "--query", "--scope=nodes", NULL};
-    OCF_XML struct xml_document *x = NULL;
+    static const char *const argv[] = {"cibadmin", "--query", "--scope=nodes", nullptr};
+    OCF_XML struct xml_document *x = nullptr;
 
     TRY(cib_ask_xml(argv, d, &x, e));
-    for (const struct xml_node *n = xml_first(xml_root(x, "nodes")); n != NULL; n = xml_next(n)) {
+    for (const struct xml_node *n = xml_first(xml_root(x, "nodes")); n != nullptr;
+         n = xml_next(n)) {
         const char *instance = cib_parameter(n, CLUSTER_NODE_INSTANCE);
         const char *region = cib_parameter(n, CLUSTER_NODE_REGION);
-        struct cluster_node new = {0};
+        struct cluster_node new = {};
         uint64_t id = 0;
 
         for (size_t i = 0; i < members->n; i++) {
@@ -187,10 +188,10 @@ read_configured(const struct cluster_nodes *members, struct deadline d, struct c
             }
         }
         (void)snprintf(new.name, sizeof(new.name), "%s", cib_attribute(n, "uname"));
-        if (instance != NULL && resource_id_is(instance, "i")) {
+        if (instance != nullptr && resource_id_is(instance, "i")) {
             (void)snprintf(new.instance, sizeof(new.instance), "%s", instance);
         }
-        (void)snprintf(new.region, sizeof(new.region), "%s", region == NULL ? "" : region);
+        (void)snprintf(new.region, sizeof(new.region), "%s", region == nullptr ? "" : region);
         cluster_node_set_place(&new, cib_parameter(n, CLUSTER_NODE_VPC));
         /* A host name that cannot be resolved must not make the address vanish as a witness. */
         if (new.corosync_id != 0 && new.n_addresses == 0 && new.recorded_address.family != 0) {
@@ -206,8 +207,8 @@ read_configured(const struct cluster_nodes *members, struct deadline d, struct c
 int
 cluster_nodes_read(struct deadline d, struct cluster_nodes *ret, struct err *e)
 {
-    OCF_CLEANUP(cluster_nodes_done) struct cluster_nodes members = {0};
-    struct err no_configuration = {0};
+    OCF_CLEANUP(cluster_nodes_done) struct cluster_nodes members = {};
+    struct err no_configuration = {};
     /* A remote node runs no Corosync, and a node that is starting has no configuration yet. */
     bool has_corosync = read_members(d, &members, e) == 0;
 
@@ -222,7 +223,7 @@ cluster_nodes_read(struct deadline d, struct cluster_nodes *ret, struct err *e)
     for (size_t i = 0; i < members.n; i++) {
         const struct cluster_node *member = &members.items[i];
 
-        if (member->name[0] != '\0' && cluster_nodes_find(ret, member->name) == NULL) {
+        if (member->name[0] != '\0' && cluster_nodes_find(ret, member->name) == nullptr) {
             ARRAY_PUSH(&ret->items, &ret->n, member);
         }
     }
@@ -233,7 +234,7 @@ void
 cluster_nodes_done(struct cluster_nodes *c)
 {
     free(c->items);
-    *c = (struct cluster_nodes){0};
+    *c = (struct cluster_nodes){};
 }
 
 const struct cluster_node *
@@ -244,7 +245,7 @@ cluster_nodes_find(const struct cluster_nodes *c, const char *name)
             return &c->items[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 const struct cluster_node *
@@ -255,18 +256,18 @@ cluster_nodes_find_instance(const struct cluster_nodes *c, const char *instance)
             return &c->items[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 const struct cluster_node *
 cluster_nodes_find_own(const struct cluster_nodes *c)
 {
     char name[CLUSTER_NODE_NAME_MAX] = "";
-    struct err ignored = {0};
+    struct err ignored = {};
 
     for (size_t i = 0; i < c->n; i++) {
         if (c->items[i].n_addresses > 0 &&
-            netif_has_addr(&c->items[i].addresses[0], 0, NULL, &ignored) == 1) {
+            netif_has_addr(&c->items[i].addresses[0], 0, nullptr, &ignored) == 1) {
             return &c->items[i];
         }
     }
@@ -282,19 +283,19 @@ cluster_node_address_among(const struct cluster_node *node, const struct addr *i
             return node->addresses[i];
         }
     }
-    return (struct addr){0};
+    return (struct addr){};
 }
 
 void
 cluster_node_set_place(struct cluster_node *node, const char *value)
 {
-    OCF_FREE char *copy = must_have(strdup(value == NULL ? "" : value));
+    OCF_FREE char *copy = must_have(strdup(value == nullptr ? "" : value));
     char *address = copy;
     const char *vpc_id = strsep(&address, " ");
     bool is_valid = resource_id_is(vpc_id, "vpc");
 
     (void)snprintf(node->vpc_id, sizeof(node->vpc_id), "%s", is_valid ? vpc_id : "");
-    if (!is_valid || address == NULL || !addr_parse(address, &node->recorded_address)) {
-        node->recorded_address = (struct addr){0};
+    if (!is_valid || address == nullptr || !addr_parse(address, &node->recorded_address)) {
+        node->recorded_address = (struct addr){};
     }
 }

@@ -13,9 +13,9 @@
  * AWS, so they also work during an outage of AWS.
  */
 
-#define CLUSTER_NODE_NAME_MAX 256
-#define CLUSTER_NODES_MAX     1000
-#define CLUSTER_LINKS_MAX     8
+constexpr int CLUSTER_NODE_NAME_MAX = 256;
+constexpr int CLUSTER_NODES_MAX = 1000;
+constexpr int CLUSTER_LINKS_MAX = 8;
 
 /* The permanent attributes in which node_record.c records the instance of a node. */
 #define CLUSTER_NODE_INSTANCE "ec2-instance"

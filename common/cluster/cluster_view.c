@@ -13,9 +13,9 @@
 int
 cluster_view_read(struct deadline d, struct xml_document **ret, struct err *e)
 {
-    static const char *const argv[] = {"crm_mon", "--output-as=xml", "--inactive", NULL};
+    static const char *const argv[] = {"crm_mon", "--output-as=xml", "--inactive", nullptr};
     OCF_BUF struct buf output = BUF_INIT(CIB_OUTPUT_MAX);
-    int rc = program_run(argv, NULL, cib_deadline(d), &output, e);
+    int rc = program_run(argv, nullptr, cib_deadline(d), &output, e);
 
     if (rc > 0) {
         return err_set(e, rc == CRM_EX_DISCONNECT ? ERR_NOT_FOUND : ERR_SYSTEM,
@@ -28,34 +28,34 @@ bool
 cluster_view_is_unmanaged(const struct xml_document *view, const char *resource, const char *node)
 {
     /* An instance of a clone on another node may be unmanaged because of that node alone. */
-    return xml_select(xml_root(view, NULL),
+    return xml_select(xml_root(view, nullptr),
                       "summary/cluster_options[@maintenance-mode='true'] | "
                       "nodes/node[@name='%s'][@maintenance='true'] | " INSTANCES
                       "[@managed='false'][not(node) or node/@name='%s']",
-                      node, ID(resource), node) != NULL;
+                      node, ID(resource), node) != nullptr;
 }
 
 bool
 cluster_view_is_active(const struct xml_document *view, const char *resource)
 {
-    return xml_select(xml_root(view, NULL), INSTANCES "/node", ID(resource)) != NULL;
+    return xml_select(xml_root(view, nullptr), INSTANCES "/node", ID(resource)) != nullptr;
 }
 
 bool
 cluster_view_is_only_on(const struct xml_document *view, const char *resource, const char *node)
 {
-    const struct xml_node *root = xml_root(view, NULL);
+    const struct xml_node *root = xml_root(view, nullptr);
 
-    return xml_select(root, "summary/current_dc[@with_quorum='true']") != NULL &&
-           xml_select(root, INSTANCES "/node[@name='%s']", ID(resource), node) != NULL &&
-           xml_select(root, INSTANCES "/node[@name!='%s']", ID(resource), node) == NULL;
+    return xml_select(root, "summary/current_dc[@with_quorum='true']") != nullptr &&
+           xml_select(root, INSTANCES "/node[@name='%s']", ID(resource), node) != nullptr &&
+           xml_select(root, INSTANCES "/node[@name!='%s']", ID(resource), node) == nullptr;
 }
 
 bool
 cluster_view_is_online(const struct xml_document *view, const char *node)
 {
-    return xml_select(xml_root(view, NULL),
+    return xml_select(xml_root(view, nullptr),
                       "nodes/node[@name='%s'][@online='true']"
                       "[not(@pending='true' or @maintenance='true' or @unclean='true')]",
-                      node) != NULL;
+                      node) != nullptr;
 }

@@ -13,7 +13,7 @@
 #include <strings.h>
 #include <sys/stat.h>
 
-#define ENVIRONMENT_MAX (1024 * 1024)
+constexpr int ENVIRONMENT_MAX = 1024 * 1024;
 
 static bool
 read_file(const char *process, const char *name, struct buf *ret)
@@ -50,16 +50,16 @@ is_executor(const char *process)
            (strcmp(buf_str(&name), "pacemaker-execd\n") == 0 ||
             strcmp(buf_str(&name), "pacemaker-remot\n") == 0) &&
            read_file(process, "status", &status) &&
-           strstr(buf_str(&status), "\nUid:\t0\t0\t") != NULL && shares_network(process);
+           strstr(buf_str(&status), "\nUid:\t0\t0\t") != nullptr && shares_network(process);
 }
 
 static bool
 read_environment(struct buf *ret)
 {
-    glob_t processes = {0};
+    glob_t processes = {};
     bool is_read = false;
 
-    (void)glob("/proc/[0-9]*", GLOB_NOSORT, NULL, &processes);
+    (void)glob("/proc/[0-9]*", GLOB_NOSORT, nullptr, &processes);
     for (size_t i = 0; !is_read && i < processes.gl_pathc; i++) {
         is_read = is_executor(processes.gl_pathv[i]) &&
                   read_file(processes.gl_pathv[i], "environ", ret) && ret->len > 0;
@@ -76,7 +76,7 @@ is_relevant(const char *name)
 
     return text_begins_with(name, "AWS_") || text_begins_with(name, "SSL_CERT_") ||
            strcmp(name, "CURL_CA_BUNDLE") == 0 ||
-           (suffix != NULL && strcasecmp(suffix, "_proxy") == 0);
+           (suffix != nullptr && strcasecmp(suffix, "_proxy") == 0);
 }
 
 /* Give the variable of an entry "NAME=VALUE" the value that it has in `theirs`, or unset it. */
@@ -87,10 +87,11 @@ adopt(const char *entry, const struct buf *theirs, struct buf *changed)
     const char *value = envz_get(theirs->data, theirs->len, name);
     const char *own = getenv(name);
 
-    if (!is_relevant(name) || strcmp(value == NULL ? "" : value, own == NULL ? "" : own) == 0) {
+    if (!is_relevant(name) ||
+        strcmp(value == nullptr ? "" : value, own == nullptr ? "" : own) == 0) {
         return;
     }
-    (void)(value == NULL ? unsetenv(name) : setenv(name, value, 1));
+    (void)(value == nullptr ? unsetenv(name) : setenv(name, value, 1));
     BUF_CAT(changed, changed->len == 0 ? "" : ", ", name);
 }
 
@@ -104,7 +105,7 @@ daemon_environment_adopt(struct buf *ret_changed)
         return false;
     }
     /* Copy the entries first, because unsetenv() changes `environ`. */
-    for (char **entry = environ; *entry != NULL; entry++) {
+    for (char **entry = environ; *entry != nullptr; entry++) {
         buf_add(&names, *entry, strlen(*entry) + 1);
     }
     buf_add(&names, theirs.data, theirs.len);

@@ -11,6 +11,11 @@
 #define FENCE_DEVICES_THAT_ACT                                                                     \
     ".//*[@class='stonith'][not(@type='fence_kdump' or @type='fence_watchdog')]"
 
+/* The fencer knows a device that is made from a template by its own id. */
+#define FENCE_DEVICES_BY_ID                                                                        \
+    FENCE_DEVICES_THAT_ACT "[self::primitive] | .//primitive[@template = /" FENCE_DEVICES_THAT_ACT \
+                           "/@id]"
+
 /* The id of a constraint by which fence_ec2_instance bans all services from a node begins so. */
 #define FENCE_BAN_PREFIX "fence_ec2_instance."
 

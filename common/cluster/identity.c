@@ -61,11 +61,11 @@ struct names {
 static struct names
 read_names(const struct identity_facts *f)
 {
-    struct names ret = {0};
+    struct names ret = {};
 
     for (const struct identity_instance *i = f->instances; i < f->instances + f->n; i++) {
         ret.recorded = i->is_recorded ? i : ret.recorded;
-        ret.named = i->is_named && (ret.named == NULL || is_living(i)) ? i : ret.named;
+        ret.named = i->is_named && (ret.named == nullptr || is_living(i)) ? i : ret.named;
     }
     return ret;
 }
@@ -118,8 +118,9 @@ static const struct identity_instance *
 choose_holder(const struct identity_facts *f)
 {
     const struct identity_instance *recorded = read_names(f).recorded;
-    bool is_recorded_best = recorded != NULL && is_holder(recorded) && holder_counts(f, recorded);
-    const struct identity_instance *last = NULL;
+    bool is_recorded_best =
+        recorded != nullptr && is_holder(recorded) && holder_counts(f, recorded);
+    const struct identity_instance *last = nullptr;
     size_t n = 0;
 
     for (const struct identity_instance *i = f->instances; i < f->instances + f->n; i++) {
@@ -136,7 +137,7 @@ choose_holder(const struct identity_facts *f)
     if (is_recorded_best) {
         return recorded;
     }
-    return n == 1 ? last : NULL;
+    return n == 1 ? last : nullptr;
 }
 
 /* The first sign of rule 2. A node that cannot read its own instance records no address either. */
@@ -145,7 +146,7 @@ record_denies_address(const struct identity_facts *f)
 {
     const struct identity_instance *recorded = read_names(f).recorded;
 
-    return f->is_recorded_without_address && (recorded == NULL || !is_holder(recorded));
+    return f->is_recorded_without_address && (recorded == nullptr || !is_holder(recorded));
 }
 
 /* Rule 2. One sign is no proof, because a detached interface gives the same sign. */
@@ -162,7 +163,7 @@ are_holders_strangers(const struct identity_facts *f)
     const struct identity_instance *recorded = read_names(f).recorded;
 
     return record_denies_address(f) &&
-           (f->own_network == IDENTITY_NETWORK_OVERLAY || (recorded != NULL && is_on(recorded)));
+           (f->own_network == IDENTITY_NETWORK_OVERLAY || (recorded != nullptr && is_on(recorded)));
 }
 
 /* Rule 3. */
@@ -170,7 +171,7 @@ static bool
 is_holder_the_node(const struct identity_facts *f, const struct identity_instance *holder)
 {
     const struct names names = read_names(f);
-    const char *last_vpc = f->recorded_vpc[0] == '\0' && names.recorded != NULL
+    const char *last_vpc = f->recorded_vpc[0] == '\0' && names.recorded != nullptr
                                ? names.recorded->vpc_id
                                : f->recorded_vpc;
     /* Either the node has moved to another VPC, or the name is wrong. */
@@ -181,7 +182,7 @@ is_holder_the_node(const struct identity_facts *f, const struct identity_instanc
         return holder->is_recorded || !has_moved;
     }
     return f->search == IDENTITY_SEARCH_DONE && !f->has_record && !f->has_map &&
-           names.named == NULL;
+           names.named == nullptr;
 }
 
 /* --- the record and the names --------------------------------------------------------------- */
@@ -224,22 +225,23 @@ choose_by_name(const struct identity_facts *f)
     const struct names names = read_names(f);
     const struct identity_instance *i = f->has_record ? names.recorded : names.named;
 
-    if (i == NULL || (is_copy(f) && !is_in_own_vpc(f, i)) ||
+    if (i == nullptr || (is_copy(f) && !is_in_own_vpc(f, i)) ||
         (is_holder(i) && !holder_counts(f, i)) || may_have_other_holder(f, i)) {
-        return NULL;
+        return nullptr;
     }
     if (is_living(i)) {
         /* A stopped instance that has lost the address may also be a predecessor. */
         bool may_be_detached =
             f->is_address_recorded && i->is_recorded && (is_on(i) || i->is_named);
 
-        return has_rival(f, i, is_living) || (misses_address(f, i) && !may_be_detached) ? NULL : i;
+        return has_rival(f, i, is_living) || (misses_address(f, i) && !may_be_detached) ? nullptr
+                                                                                        : i;
     }
     if (has_rival(f, i, is_on) || f->search != IDENTITY_SEARCH_DONE) {
-        return NULL;
+        return nullptr;
     }
     /* An instance that EC2 does not list may run in a region or account that is not asked. */
-    return f->has_map && names.named == NULL && !f->is_address_recorded ? NULL : i;
+    return f->has_map && names.named == nullptr && !f->is_address_recorded ? nullptr : i;
 }
 
 /* --- the rule ------------------------------------------------------------------------------- */
@@ -284,7 +286,8 @@ classify_refusal(const struct identity_facts *f)
     if (is_copy(f)) {
         return IDENTITY_COPY;
     }
-    return names.recorded != NULL || names.named != NULL ? IDENTITY_DISPUTED : IDENTITY_UNKNOWN;
+    return names.recorded != nullptr || names.named != nullptr ? IDENTITY_DISPUTED
+                                                               : IDENTITY_UNKNOWN;
 }
 
 struct identity
@@ -292,27 +295,27 @@ identity_decide(const struct identity_facts *f)
 {
     const struct identity_instance *holder = choose_holder(f);
     const struct identity_instance *node =
-        holder != NULL && !may_be_tunnel(f) && is_holder_the_node(f, holder) ? holder
-                                                                             : choose_by_name(f);
+        holder != nullptr && !may_be_tunnel(f) && is_holder_the_node(f, holder) ? holder
+                                                                                : choose_by_name(f);
     struct identity ret = {.instance = node,
-                           .holder = may_be_tunnel(f) && holder != node ? NULL : holder};
+                           .holder = may_be_tunnel(f) && holder != node ? nullptr : holder};
 
-    if (f->search == IDENTITY_SEARCH_PENDING && (node == NULL || !is_settled(f, node))) {
+    if (f->search == IDENTITY_SEARCH_PENDING && (node == nullptr || !is_settled(f, node))) {
         return (struct identity){.verdict = IDENTITY_NEEDS_SEARCH};
     }
     if (f->search == IDENTITY_SEARCH_FAILED &&
-        (node == NULL || !is_accepted_after_failure(f, node))) {
+        (node == nullptr || !is_accepted_after_failure(f, node))) {
         return (struct identity){.verdict = IDENTITY_NEEDS_SEARCH};
     }
-    if ((node != NULL && node->is_own) || (ret.holder != NULL && ret.holder->is_own)) {
+    if ((node != nullptr && node->is_own) || (ret.holder != nullptr && ret.holder->is_own)) {
         return (struct identity){.verdict = IDENTITY_OWN};
     }
-    if (node == NULL) {
+    if (node == nullptr) {
         ret.verdict = classify_refusal(f);
     } else {
         ret.verdict = is_living(node) ? IDENTITY_FOUND : IDENTITY_GONE;
     }
-    ret.may_record = ret.holder != NULL && (f->own_network != IDENTITY_NETWORK_UNKNOWN ||
-                                            holder == node || !has_rival(f, holder, is_on));
+    ret.may_record = ret.holder != nullptr && (f->own_network != IDENTITY_NETWORK_UNKNOWN ||
+                                               holder == node || !has_rival(f, holder, is_on));
     return ret;
 }

@@ -41,14 +41,14 @@ static const struct known_service services[] = {
      .agents = {"generic-service"},
      .start = "smbd ",
      .units = {"smbd", "nmbd", "smb", "nmb"},
-     .user = {"user", NULL},
+     .user = {"user", nullptr},
      .protocol = "smb",
      .port = {"check_port", "445"}},
     {.agents = {"drbd"}, .units = {"drbd"}, .is_exclusive = true},
-    {.agents = {"generic-service", "anything"}, .user = {"user", NULL}},
-    {.agents = {"oracle"}, .user = {"user", NULL}},
-    {.agents = {"db2"}, .user = {"instance", NULL}},
-    {.agents = {"tomcat"}, .user = {"tomcat_user", NULL}},
+    {.agents = {"generic-service", "anything"}, .user = {"user", nullptr}},
+    {.agents = {"oracle"}, .user = {"user", nullptr}},
+    {.agents = {"db2"}, .user = {"instance", nullptr}},
+    {.agents = {"tomcat"}, .user = {"tomcat_user", nullptr}},
 };
 
 const struct known_service *
@@ -57,9 +57,9 @@ known_service_of(const struct cib *c, const struct xml_node *resource)
     const char *start = resource_parameter(c, resource, "start", "");
 
     for (const struct known_service *s = services; s < services + ARRAY_LEN(services); s++) {
-        for (const char *const *agent = s->agents; *agent != NULL; agent++) {
+        for (const char *const *agent = s->agents; *agent != nullptr; agent++) {
             if (resource_has_type(c, resource, *agent) &&
-                (s->start == NULL || text_begins_with(start, s->start))) {
+                (s->start == nullptr || text_begins_with(start, s->start))) {
                 return s;
             }
         }
@@ -71,7 +71,7 @@ const struct known_service *
 known_service_named(const char *name)
 {
     for (const struct known_service *s = services; s < services + ARRAY_LEN(services); s++) {
-        if (s->name != NULL && strcmp(s->name, name) == 0) {
+        if (s->name != nullptr && strcmp(s->name, name) == 0) {
             return s;
         }
     }
@@ -82,8 +82,8 @@ const char *
 known_value(const struct cib *c, const struct xml_node *resource,
             const struct known_parameter *parameter)
 {
-    if (parameter->name == NULL) {
-        return NULL;
+    if (parameter->name == nullptr) {
+        return nullptr;
     }
     return resource_parameter(c, resource, parameter->name, parameter->otherwise);
 }

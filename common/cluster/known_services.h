@@ -6,9 +6,9 @@
 
 /* The units, users and data of common services, for `ocf-aws setup` and for the checks. */
 
-#define KNOWN_AGENTS_MAX 2
-#define KNOWN_UNITS_MAX  4
-#define KNOWN_DATA_MAX   2
+constexpr int KNOWN_AGENTS_MAX = 2;
+constexpr int KNOWN_UNITS_MAX = 4;
+constexpr int KNOWN_DATA_MAX = 2;
 
 /* A parameter of an agent, and the agent's default for it. */
 struct known_parameter {

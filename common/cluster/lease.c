@@ -14,14 +14,14 @@
 #include <sys/param.h>
 #include <time.h>
 
-#define MARGIN_S 20 /* between a renewal and the end */
-#define RETRY_MS 1000
-#define WRITE_MS 15000
+constexpr int MARGIN_S = 20; /* between a renewal and the end */
+constexpr int RETRY_MS = 1000;
+constexpr int WRITE_MS = 15000;
 
 #define CONFIGURATION                                                                              \
     "/cib[@dc-uuid][@have-quorum='1' or @have-quorum='true' or "                                   \
     "*/crm_config/*/*[@name='no-quorum-policy']/@value='ignore']/configuration"
-#define ELEMENTS       "*[self::crm_config or self::constraints]/*[starts-with(@id, '" LEASE_ID "')]"
+#define ELEMENTS "*[self::crm_config or self::constraints]/*[starts-with(@id, '" LEASE_ID "')]"
 #define PROPERTY(name) "crm_config/*/*[@id='" LEASE_ID "-" name "']"
 #define IS_CURRENT     PROPERTY("end") "/@value > %" PRIu64
 #define IS_MOVING      "contains(concat(' ', " PROPERTY("moving") "/@value, ' '), ' %s ')"
@@ -30,20 +30,20 @@
 static struct deadline
 in_ms(uint64_t ms, int cancel_fd)
 {
-    return deadline_in(&clock_system, NULL, ms, cancel_fd);
+    return deadline_in(&clock_system, nullptr, ms, cancel_fd);
 }
 
 static uint64_t
 wall_s(void)
 {
-    return (uint64_t)time(NULL);
+    return (uint64_t)time(nullptr);
 }
 
 static int
 run_cibadmin(const char *const argv[], struct deadline d, struct err *e)
 {
     OCF_BUF struct buf output = BUF_INIT(CIB_OUTPUT_MAX);
-    int rc = program_run(argv, NULL, d, &output, e);
+    int rc = program_run(argv, nullptr, d, &output, e);
 
     if (rc == CRM_EX_NOSUCH) {
         return err_set(e, ERR_CONFLICT,
@@ -59,7 +59,7 @@ merge_at(const char *xpath, const char *sections, struct err *e)
 
     BUF_CAT(&xml, "<configuration>", sections, "</configuration>");
     return run_cibadmin((const char *const[]){"cibadmin", "--modify", "--xpath", xpath,
-                                              "--xml-text", buf_str(&xml), NULL},
+                                              "--xml-text", buf_str(&xml), nullptr},
                         in_ms(WRITE_MS, -1), e);
 }
 
@@ -67,7 +67,8 @@ static int
 delete_at(const char *xpath, struct deadline d, struct err *e)
 {
     return run_cibadmin(
-        (const char *const[]){"cibadmin", "--delete-all", "--force", "--xpath", xpath, NULL}, d, e);
+        (const char *const[]){"cibadmin", "--delete-all", "--force", "--xpath", xpath, nullptr}, d,
+        e);
 }
 
 int
@@ -104,7 +105,7 @@ static void
 add_properties(const struct lease *l, const char *holder, uint64_t term_s, struct buf *ret)
 {
     buf_adds(ret, "<crm_config><cluster_property_set id='" LEASE_ID "'>");
-    if (holder != NULL) {
+    if (holder != nullptr) {
         buf_adds(ret, "<nvpair id='" LEASE_ID "-holder' name='" LEASE_ID "' value=\"");
         buf_add_xml(ret, holder);
         buf_adds(ret, "\"/>");
@@ -123,7 +124,7 @@ add_end(const char *id, uint64_t term_s, struct buf *ret)
     const time_t end = (time_t)(wall_s() + term_s);
     char text[32] = "";
 
-    (void)strftime(text, sizeof(text), "%FT%TZ", gmtime_r(&end, &(struct tm){0}));
+    (void)strftime(text, sizeof(text), "%FT%TZ", gmtime_r(&end, &(struct tm){}));
     buf_addf(ret, "<date_expression id='%s-end' operation='lt' end='%s'/></rule></rsc_location>",
              id, text);
 }
@@ -142,12 +143,12 @@ add_constraint(bool is_old, const char *id, const struct lease_constraint *x, st
     buf_addf(ret,
              "<rsc_location id='%s' rsc='%s'><rule id='%s-rule' score='%s' %s>"
              "<expression id='%s-node' attribute='#uname' operation='%s' value=\"",
-             id, x->resource, id, x->score, x->promoted == NULL ? "" : role, id,
+             id, x->resource, id, x->score, x->promoted == nullptr ? "" : role, id,
              x->is_for_other_nodes ? "ne" : "eq");
     buf_add_xml(ret, x->node);
     buf_adds(ret, "\"/>");
     /* A preference must not overrule an agent that refuses a promotion. */
-    if (x->promoted != NULL && cib_score(x->score) > 0) {
+    if (x->promoted != nullptr && cib_score(x->score) > 0) {
         buf_addf(ret,
                  "<expression id='%s-offered' attribute='master-%s' operation='gt' value='0'/>"
                  "<expression id='%s-unfailed' attribute='fail-count-%s#promote_0' "
@@ -174,22 +175,22 @@ lease_simulate(const struct cib *copy, const struct lease_constraint *items, siz
     unsigned number = 0;
 
     for (size_t i = 0; i < n; i++) {
-        for (const struct xml_node *old = NULL;
+        for (const struct xml_node *old = nullptr;
              (old = xml_select(section, "*[starts-with(@id, '" LEASE_ID "')][@rsc='%s']",
-                               items[i].resource)) != NULL;) {
+                               items[i].resource)) != nullptr;) {
             xml_remove(old);
         }
     }
     for (size_t i = 0; i < n; i++) {
         OCF_BUF struct buf text = BUF_INIT(CIB_OUTPUT_MAX);
-        OCF_XML struct xml_document *parsed = NULL;
+        OCF_XML struct xml_document *parsed = nullptr;
 
-        while (xml_select(section, "*[@id='%s']", id_of(number, id)) != NULL) {
+        while (xml_select(section, "*[@id='%s']", id_of(number, id)) != nullptr) {
             number++;
         }
         add_constraint(has_old_roles(copy), id, &items[i], &text);
-        if (xml_parse(buf_str(&text), text.len, &parsed, NULL) == 0) {
-            (void)xml_insert_copy(section, NULL, xml_root(parsed, NULL));
+        if (xml_parse(buf_str(&text), text.len, &parsed, nullptr) == 0) {
+            (void)xml_insert_copy(section, nullptr, xml_root(parsed, nullptr));
         }
     }
 }
@@ -204,7 +205,7 @@ renew(struct lease *l, bool is_old, const struct lease_constraint *more, size_t 
     char id[ID_MAX];
     uint64_t term_s = n > 0 ? LEASE_S : MIN(2 * l->term_s, LEASE_MAX_S);
 
-    add_properties(l, NULL, term_s, &xml);
+    add_properties(l, nullptr, term_s, &xml);
     buf_adds(&xml, "<constraints>");
     for (unsigned i = 0; i < l->n_constraints; i++) {
         (void)id_of(i, id);
@@ -231,18 +232,18 @@ keep_renewing(void *lease)
     while (deadline_sleep(in_ms(2 * RETRY_MS, l->end_fd), RETRY_MS) != -ERR_CANCELLED) {
         (void)pthread_mutex_lock(&l->mutex);
         if (deadline_left_ms(l->renewal) == 0) {
-            (void)renew(l, false, NULL, 0, NULL);
+            (void)renew(l, false, nullptr, 0, nullptr);
         }
         (void)pthread_mutex_unlock(&l->mutex);
     }
-    return NULL;
+    return nullptr;
 }
 
 int
 lease_take(struct lease *l, const char *holder, struct err *e)
 {
     OCF_BUF struct buf xml = BUF_INIT(CIB_OUTPUT_MAX);
-    struct timespec now = {0};
+    struct timespec now = {};
     int error = 0;
 
     assert(!l->is_held);
@@ -255,7 +256,7 @@ lease_take(struct lease *l, const char *holder, struct err *e)
     add_properties(l, holder, LEASE_S, &xml);
     TRY(merge_at(CONFIGURATION "[not(" ELEMENTS ")]", buf_str(&xml), e));
     l->end_fd = eventfd(0, EFD_CLOEXEC);
-    error = l->end_fd < 0 ? errno : pthread_create(&l->renewer, NULL, keep_renewing, l);
+    error = l->end_fd < 0 ? errno : pthread_create(&l->renewer, nullptr, keep_renewing, l);
     if (error != 0) {
         base_close_p(&l->end_fd);
         return err_set(e, ERR_SYSTEM, "cannot create a process: %s", strerror(error));
@@ -307,7 +308,7 @@ lease_release(struct lease *l, struct err *e)
         return 0;
     }
     (void)eventfd_write(l->end_fd, 1);
-    (void)pthread_join(l->renewer, NULL);
+    (void)pthread_join(l->renewer, nullptr);
     base_close_p(&l->end_fd);
     l->is_held = false;
     l->n_constraints = 0;
@@ -329,7 +330,7 @@ lease_move_of(const struct cib *c, uint64_t now_s, const char *resource, const c
     const struct xml_node *origin = xml_select(
         c->root, "self::*[" IS_CURRENT "][" IS_MOVING "]/" PROPERTY("origin"), now_s, resource);
 
-    if (origin == NULL) {
+    if (origin == nullptr) {
         return LEASE_NO_MOVE;
     }
     return cib_is(origin, "value", node) ? LEASE_MOVE_BACK : LEASE_MOVE_AWAY;
@@ -339,10 +340,10 @@ void
 lease_sweep(const struct cib *c, struct deadline d)
 {
     OCF_BUF struct buf xpath = BUF_INIT(CIB_OUTPUT_MAX);
-    struct err e = {0};
+    struct err e = {};
 
     buf_addf(&xpath, CONFIGURATION "[not(" IS_CURRENT ")]/" ELEMENTS, wall_s());
-    if (xml_select(c->root, "%s", buf_str(&xpath)) != NULL &&
+    if (xml_select(c->root, "%s", buf_str(&xpath)) != nullptr &&
         delete_at(buf_str(&xpath), cib_deadline(d), &e) < 0) {
         log_info("the expired lease stays in the CIB: %s", e.text);
     }

@@ -24,8 +24,8 @@
  * and repeat its notifications. With a fixed term, slow notifications would never lead to a
  * promotion.
  */
-#define LEASE_S     40
-#define LEASE_MAX_S 640
+constexpr int LEASE_S = 40;
+constexpr int LEASE_MAX_S = 640;
 
 struct lease_constraint {
     const char *resource; /* a group, a clone, or a primitive outside of both */

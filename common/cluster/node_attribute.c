@@ -11,7 +11,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#define QUERY_MS 2000 /* time limit for reading the current value */
+constexpr int QUERY_MS = 2000; /* time limit for reading the current value */
 
 /* A change of an attribute, as arguments of attrd_updater and crm_attribute. */
 struct change {
@@ -29,7 +29,7 @@ change_of(const char *node, const char *name, const char *value, struct deadline
 
     (void)snprintf(c.node, sizeof(c.node), "--node=%s", node);
     (void)snprintf(c.name, sizeof(c.name), "--name=%s", name);
-    if (value != NULL) {
+    if (value != nullptr) {
         text_one_line(value, c.value, sizeof(c.value));
         (void)snprintf(c.action, sizeof(c.action), "--update=%s", c.value);
     }
@@ -56,7 +56,7 @@ is_held(const char *name, const struct change *c)
 {
     const struct deadline d = deadline_cap(c->deadline, QUERY_MS);
     struct search s = {.value = c->value};
-    struct err e = {0};
+    struct err e = {};
 
     if (node_own_name(d, s.node, &e) < 0 || node_attribute_each(name, d, compare, &s, &e) < 0) {
         log_info("cannot tell whether the CIB has lost the node attribute %s: %s", name, e.text);
@@ -69,19 +69,19 @@ node_attribute_write(const char *name, const char *value, bool is_absent, struct
                      struct err *e)
 {
     const struct change c = change_of("", name, value, d);
-    const char *const update[] = {"attrd_updater", c.name, c.action, NULL};
-    const char *const refresh[] = {"attrd_updater", c.name, "--refresh", NULL};
+    const char *const update[] = {"attrd_updater", c.name, c.action, nullptr};
+    const char *const refresh[] = {"attrd_updater", c.name, "--refresh", nullptr};
     /*
      * When pacemaker-controld crashes, the attributes of the node are removed from the CIB, but
      * pacemaker-attrd still has them, and ignores an update that does not change the value. Only
      * then is it asked to refresh: that writes all attributes of all nodes, and can overwrite one
      * that another node changes in the same moment, such as a promotion score, with its old value.
      */
-    bool is_lost = is_absent && value != NULL && is_held(name, &c);
-    int rc = program_run(update, NULL, c.deadline, NULL, e);
+    bool is_lost = is_absent && value != nullptr && is_held(name, &c);
+    int rc = program_run(update, nullptr, c.deadline, nullptr, e);
 
     if (rc == 0 && is_lost) {
-        rc = program_run(refresh, NULL, c.deadline, NULL, e);
+        rc = program_run(refresh, nullptr, c.deadline, nullptr, e);
     }
     if (rc > 0) {
         return err_set(e, ERR_SYSTEM,
@@ -93,12 +93,12 @@ node_attribute_write(const char *name, const char *value, bool is_absent, struct
 bool
 node_attribute_get(const char *name, struct deadline d, char ret[NODE_ATTRIBUTE_MAX])
 {
-    const struct change c = change_of("", name, NULL, d);
+    const struct change c = change_of("", name, nullptr, d);
     const char *const query[] = {"crm_attribute", "--query", "--lifetime=reboot",
-                                 "--quiet",       c.name,    NULL};
+                                 "--quiet",       c.name,    nullptr};
     OCF_BUF struct buf shown = BUF_INIT(2 * NODE_ATTRIBUTE_MAX);
 
-    if (program_run(query, NULL, deadline_cap(c.deadline, QUERY_MS), &shown, NULL) != 0) {
+    if (program_run(query, nullptr, deadline_cap(c.deadline, QUERY_MS), &shown, nullptr) != 0) {
         return false;
     }
     (void)snprintf(ret, NODE_ATTRIBUTE_MAX, "%.*s", (int)strcspn(buf_str(&shown), "\n"),
@@ -117,7 +117,7 @@ node_attribute_set(const char *name, const char *value, struct deadline d, struc
      * Skip the update if the value is unchanged. Compare with the CIB rather than with
      * pacemaker-attrd, because the scheduler and crm_mon read only the CIB.
      */
-    if (value != NULL) {
+    if (value != nullptr) {
         is_absent = !node_attribute_get(name, c.deadline, shown);
         if (!is_absent && strcmp(shown, c.value) == 0) {
             return 0;
@@ -129,7 +129,7 @@ node_attribute_set(const char *name, const char *value, struct deadline d, struc
 void
 node_attribute_try(const char *name, const char *value, struct deadline d)
 {
-    struct err e = {0};
+    struct err e = {};
 
     if (node_attribute_set(name, value, d, &e) < 0) {
         log_warning("%s", e.text);
@@ -139,10 +139,10 @@ node_attribute_try(const char *name, const char *value, struct deadline d)
 void
 node_attribute_delete(const char *node, const char *name, struct deadline d)
 {
-    const struct change c = change_of(node, name, NULL, d);
-    const char *const argv[] = {"attrd_updater", c.node, c.name, c.action, NULL};
-    struct err e = {0};
-    int rc = program_run(argv, NULL, c.deadline, NULL, &e);
+    const struct change c = change_of(node, name, nullptr, d);
+    const char *const argv[] = {"attrd_updater", c.node, c.name, c.action, nullptr};
+    struct err e = {};
+    int rc = program_run(argv, nullptr, c.deadline, nullptr, &e);
 
     if (rc > 0) {
         log_info("attrd_updater cannot delete %s of %s (exit code %d)", name, node, rc);
@@ -157,8 +157,8 @@ node_attribute_set_permanent(const char *node, const char *name, const char *val
 {
     const struct change c = change_of(node, name, value, d);
     const char *const argv[] = {"crm_attribute", c.node,   "--lifetime=forever",
-                                c.name,          c.action, NULL};
-    int rc = program_run(argv, NULL, c.deadline, NULL, e);
+                                c.name,          c.action, nullptr};
+    int rc = program_run(argv, nullptr, c.deadline, nullptr, e);
 
     if (rc > 0) {
         return err_set(e, ERR_SYSTEM, "crm_attribute cannot set %s of %s (exit code %d)", name,
@@ -170,7 +170,7 @@ node_attribute_set_permanent(const char *node, const char *name, const char *val
 int
 node_own_name(struct deadline d, char ret[NODE_ATTRIBUTE_MAX], struct err *e)
 {
-    static const char *const argv[] = {"crm_node", "--name", NULL};
+    static const char *const argv[] = {"crm_node", "--name", nullptr};
     OCF_BUF struct buf name = BUF_INIT(NODE_ATTRIBUTE_MAX);
 
     TRY(cib_ask(argv, d, &name, e));
@@ -183,21 +183,22 @@ int
 node_attribute_set_data(const char *name, const char *value, bool is_private, struct deadline d,
                         struct err *e)
 {
-    const char *const argv[] = {
-        "attrd_updater", "--name", name, "--update", value, is_private ? "--private" : NULL, NULL};
+    const char *const argv[] = {"attrd_updater", "--name", name,
+                                "--update",      value,    is_private ? "--private" : nullptr,
+                                nullptr};
 
-    return cib_ask(argv, d, NULL, e);
+    return cib_ask(argv, d, nullptr, e);
 }
 
 int
 node_attribute_set_private(const char *node, const char *name, const char *value, struct deadline d,
                            struct err *e)
 {
-    const char *action = value == NULL ? "--delete" : "--update";
+    const char *action = value == nullptr ? "--delete" : "--update";
     const char *const argv[] = {"attrd_updater", "--private", "--node", node, "--name", name,
-                                action,          value,       NULL};
+                                action,          value,       nullptr};
 
-    return cib_ask(argv, d, NULL, e);
+    return cib_ask(argv, d, nullptr, e);
 }
 
 /* --- the values of all nodes --- */
@@ -214,32 +215,26 @@ static int
 run_query(const struct query *q, const char *format, struct buf *output, struct err *e)
 {
     /* With this variable, attrd_updater of Pacemaker 2.1.5 ignores --all. */
-    const char *const argv[] = {"env",
-                                "-u",
-                                "OCF_RESKEY_CRM_meta_on_node",
-                                "attrd_updater",
-                                "--query",
-                                "--all",
-                                "--name",
-                                q->name,
-                                format,
-                                NULL};
+    const char *const argv[] = {"env",           "-u",      "OCF_RESKEY_CRM_meta_on_node",
+                                "attrd_updater", "--query", "--all",
+                                "--name",        q->name,   format,
+                                nullptr};
 
-    return program_run(argv, NULL, q->deadline, output, e);
+    return program_run(argv, nullptr, q->deadline, output, e);
 }
 
 static int
 take_xml(const struct query *q, const struct buf *output, struct err *e)
 {
-    OCF_XML struct xml_document *x = NULL;
-    OCF_FREE const struct xml_node **all = NULL;
+    OCF_XML struct xml_document *x = nullptr;
+    OCF_FREE const struct xml_node **all = nullptr;
 
     TRY(cib_parse_output("attrd_updater", output, &x, e));
-    all = xml_select_all(xml_root(x, NULL), "attribute[@host][@value]");
-    if (all[0] == NULL) {
+    all = xml_select_all(xml_root(x, nullptr), "attribute[@host][@value]");
+    if (all[0] == nullptr) {
         return err_set(e, ERR_MALFORMED, "attrd_updater shows no value of %s", q->name);
     }
-    for (size_t i = 0; all[i] != NULL; i++) {
+    for (size_t i = 0; all[i] != nullptr; i++) {
         if (!cib_is(all[i], "value", "")) {
             q->take(q->arg, cib_attribute(all[i], "host"), cib_attribute(all[i], "value"));
         }
@@ -253,16 +248,16 @@ take_text(const struct query *q, struct buf *output, struct err *e)
 {
     static const char host[] = "\" host=\"";
     static const char value[] = "\" value=\"";
-    char *lines = output->overflowed ? NULL : output->data;
+    char *lines = output->overflowed ? nullptr : output->data;
     bool has_line = false;
 
-    for (char *line = NULL; (line = strsep(&lines, "\n")) != NULL;) {
+    for (char *line = nullptr; (line = strsep(&lines, "\n")) != nullptr;) {
         char *node = strstr(line, host);
-        char *text = node == NULL ? NULL : strstr(node, value);
+        char *text = node == nullptr ? nullptr : strstr(node, value);
         char *end = strrchr(line, '"');
 
-        has_line = has_line || text != NULL;
-        if (text != NULL && end > text + strlen(value)) {
+        has_line = has_line || text != nullptr;
+        if (text != nullptr && end > text + strlen(value)) {
             *text = *end = '\0';
             q->take(q->arg, node + strlen(host), text + strlen(value));
         }
@@ -282,7 +277,7 @@ node_attribute_each(const char *name, struct deadline d,
 
     if (!has_xml) {
         buf_done(&output);
-        rc = run_query(&q, NULL, &output, e);
+        rc = run_query(&q, nullptr, &output, e);
     }
     /* If no node has the attribute, Pacemaker 2.1.4 returns the first code and 2.1.5 the second. */
     if (rc == CRM_EX_NOSUCH || rc == CRM_EX_CONFIG) {

@@ -11,7 +11,7 @@
  * Each function returns by cib_deadline() of `d`, which is the deadline of the action.
  */
 
-#define NODE_ATTRIBUTE_MAX 512 /* buffer size for a name or a value */
+constexpr int NODE_ATTRIBUTE_MAX = 512; /* buffer size for a name or a value */
 
 /* The attribute of ipsec-tunnel has this name, followed by that of the connection. */
 #define TUNNEL_PREFIX "vpn-"
@@ -20,7 +20,7 @@
 int node_own_name(struct deadline d, char ret[NODE_ATTRIBUTE_MAX], struct err *e) OCF_MUST_CHECK;
 
 /* The longest value of node_attribute_set_data(). Linux limits an argument to 128 KiB. */
-#define NODE_DATA_MAX 100000
+constexpr int NODE_DATA_MAX = 100000;
 
 /*!
  * \brief Set a transient attribute of this node to a value for programs, which may be long

@@ -13,7 +13,7 @@
 
 #include <stdio.h>
 
-#define PING_MS 2000
+constexpr int PING_MS = 2000;
 
 struct record {
     const char *instance;
@@ -33,7 +33,7 @@ has_place(const struct cluster_node *node, const struct record *r)
 static bool
 has_region(const struct cluster_node *node, const struct record *r)
 {
-    return r->region == NULL || strcmp(node->region, r->region) == 0;
+    return r->region == nullptr || strcmp(node->region, r->region) == 0;
 }
 
 static int
@@ -63,7 +63,7 @@ static bool
 try_record(struct cluster_nodes *nodes, const struct cluster_node *node, const struct record *r,
            struct deadline d)
 {
-    struct err e = {0};
+    struct err e = {};
 
     /* A record that could not be read must not be overwritten as if it were missing. */
     if (nodes->lacks_records || nodes->keeps_records) {
@@ -79,9 +79,9 @@ void
 node_record_own(struct cluster_nodes *nodes, struct own_instance *own, struct deadline d)
 {
     struct record r = {own->id, own->vpc_id, own->address,
-                       own->session == NULL ? NULL : own->session->region};
+                       own->session == nullptr ? nullptr : own->session->region};
 
-    if (own->node == NULL || own->id[0] == '\0' || own->vpc_id[0] == '\0') {
+    if (own->node == nullptr || own->id[0] == '\0' || own->vpc_id[0] == '\0') {
         return;
     }
     if (identity_is_copy(own->vpc_id, own->recorded_vpc)) {
@@ -102,9 +102,9 @@ node_record_own(struct cluster_nodes *nodes, struct own_instance *own, struct de
 static bool
 answers(const struct cluster_node *node, struct deadline d)
 {
-    const char *const argv[] = {"crmadmin", "--status", node->name, NULL};
+    const char *const argv[] = {"crmadmin", "--status", node->name, nullptr};
     OCF_BUF struct buf output = BUF_INIT(CIB_OUTPUT_MAX);
-    struct err e = {0};
+    struct err e = {};
 
     if (cib_ask(argv, deadline_cap(d, PING_MS), &output, &e) < 0) {
         log_info("the instance of %s is not recorded: %s", node->name, e.text);
@@ -118,7 +118,7 @@ node_record_member(struct cluster_nodes *nodes, const struct own_instance *own,
 {
     const struct cluster_node *node = q->node;
     const struct ec2_listed_instance *holder = q->holder;
-    struct record r = {0};
+    struct record r = {};
 
     if (!q->may_record || node == own->node || !node->is_member ||
         holder->state != EC2_INSTANCE_RUNNING) {

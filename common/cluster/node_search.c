@@ -8,13 +8,13 @@
 #include <stdio.h>
 #include <sys/param.h>
 
-#define FILTER_VALUES_MAX 200 /* EC2's limit for one request */
+constexpr int FILTER_VALUES_MAX = 200; /* EC2's limit for one request */
 
 void
 node_query_init(struct node_query *q, const struct cluster_node *node, const char *plug)
 {
     *q = (struct node_query){.node = node};
-    if (plug != NULL && resource_id_is(plug, "i")) {
+    if (plug != nullptr && resource_id_is(plug, "i")) {
         (void)snprintf(q->mapped, sizeof(q->mapped), "%s", plug);
     }
 }
@@ -30,7 +30,7 @@ node_search_done(struct node_search *s)
 static bool
 uses_tag(const struct node_search *s, const struct node_query *q)
 {
-    return s->tag != NULL && q->mapped[0] == '\0';
+    return s->tag != nullptr && q->mapped[0] == '\0';
 }
 
 bool
@@ -45,7 +45,7 @@ count_addresses(const struct cluster_node *node, const struct ec2_listed_instanc
 {
     unsigned n = 0;
 
-    for (size_t k = 0; node != NULL && k < node->n_addresses; k++) {
+    for (size_t k = 0; node != nullptr && k < node->n_addresses; k++) {
         n += addr_is_among(&node->addresses[k], i->addresses, i->n_addresses) ? 1 : 0;
     }
     return n;
@@ -57,7 +57,7 @@ facts_of_instance(const struct node_search *s, const struct node_query *q,
 {
     const struct own_instance *own = s->own;
     bool is_own = strcmp(i->id, own->id) == 0;
-    bool is_other_node = own->node != NULL && strcmp(own->node->name, q->node->name) != 0;
+    bool is_other_node = own->node != nullptr && strcmp(own->node->name, q->node->name) != 0;
 
     return (struct identity_instance){.id = i->id,
                                       .vpc_id = i->vpc_id,
@@ -99,8 +99,8 @@ decide(const struct node_search *s, struct node_query *q, enum identity_search s
     }
     result = identity_decide(&facts);
     q->verdict = result.verdict;
-    q->instance = result.instance == NULL ? NULL : &s->found.items[result.instance - all];
-    q->holder = result.holder == NULL ? NULL : &s->found.items[result.holder - all];
+    q->instance = result.instance == nullptr ? nullptr : &s->found.items[result.instance - all];
+    q->holder = result.holder == nullptr ? nullptr : &s->found.items[result.holder - all];
     q->may_record = result.may_record;
     q->region = s->session->region;
 }
@@ -125,7 +125,7 @@ values_done(struct values *v)
 static void
 add_value(struct values *v, const char *value)
 {
-    bool is_new = value != NULL && value[0] != '\0';
+    bool is_new = value != nullptr && value[0] != '\0';
 
     for (size_t i = 0; is_new && i < v->n; i++) {
         is_new = strcmp(v->items[i], value) != 0;
@@ -140,7 +140,7 @@ add_value(struct values *v, const char *value)
 static void
 add_addresses(struct values *v, const struct cluster_node *node, int family)
 {
-    for (size_t i = 0; node != NULL && i < node->n_addresses; i++) {
+    for (size_t i = 0; node != nullptr && i < node->n_addresses; i++) {
         if (node->addresses[i].family == family) {
             add_value(v, ADDR_TEXT(&node->addresses[i]));
         }
@@ -156,7 +156,7 @@ send_query(struct node_search *s, const struct ec2_instance_query *query, struct
            struct err *e)
 {
     struct own_instance *own = s->own;
-    bool with_own = own->session != NULL && own->session != s->session && !own->is_listed &&
+    bool with_own = own->session != nullptr && own->session != s->session && !own->is_listed &&
                     s->own_error.code == 0;
     const char *own_ids[2];
     struct ec2_instance_read reads[] = {{.session = s->session, .query = *query},
@@ -195,7 +195,7 @@ static int
 ask_by_id(struct node_search *s, const struct node_query *queries, size_t n, struct deadline d,
           struct err *e)
 {
-    OCF_CLEANUP(values_done) struct values ids = {0};
+    OCF_CLEANUP(values_done) struct values ids = {};
     const char *own[2];
     size_t n_own = own_instance_ids(s->own, own);
 
@@ -208,7 +208,7 @@ ask_by_id(struct node_search *s, const struct node_query *queries, size_t n, str
      * This node's id alone is worth no request if complete_own() can make up for it. The search by
      * address usually finds this node too, but not in a tunnel.
      */
-    for (size_t i = 0; i < n_own && (ids.n > 0 || n_own > 1 || s->own->session == NULL); i++) {
+    for (size_t i = 0; i < n_own && (ids.n > 0 || n_own > 1 || s->own->session == nullptr); i++) {
         add_value(&ids, own[i]);
     }
     return ask(s, EC2_FILTER_ID, &ids, d, e);
@@ -224,7 +224,7 @@ static int
 ask_by_address(struct node_search *s, const struct node_query *queries, size_t n, int family,
                struct deadline d, struct err *e)
 {
-    OCF_CLEANUP(values_done) struct values addresses = {0};
+    OCF_CLEANUP(values_done) struct values addresses = {};
 
     for (size_t i = 0; i < n; i++) {
         if (needs_search(&queries[i])) {
@@ -241,7 +241,7 @@ static int
 ask_by_tag(struct node_search *s, const struct node_query *queries, size_t n, struct deadline d,
            struct err *e)
 {
-    OCF_CLEANUP(values_done) struct values names = {0};
+    OCF_CLEANUP(values_done) struct values names = {};
     char filter[CLUSTER_NODE_NAME_MAX];
 
     for (size_t i = 0; i < n; i++) {
@@ -249,7 +249,7 @@ ask_by_tag(struct node_search *s, const struct node_query *queries, size_t n, st
             add_value(&names, queries[i].node->name);
         }
     }
-    (void)snprintf(filter, sizeof(filter), "tag:%s", s->tag == NULL ? "" : s->tag);
+    (void)snprintf(filter, sizeof(filter), "tag:%s", s->tag == nullptr ? "" : s->tag);
     return ask(s, filter, &names, d, e);
 }
 
@@ -316,7 +316,7 @@ int
 node_search_run(struct node_search *s, struct node_query *queries, size_t n, struct deadline d,
                 struct err *e)
 {
-    struct err failure = {0};
+    struct err failure = {};
     bool was_read = false;
     int rc = 0;
 
@@ -366,7 +366,7 @@ describe_witnesses(const struct node_search *s, const struct node_query *q, stru
 
         if (ids[i][0] != '\0') {
             add_witness(ret, claims[i], ids[i],
-                        item == NULL ? "not listed" : ec2_instance_state_name(item->state));
+                        item == nullptr ? "not listed" : ec2_instance_state_name(item->state));
         }
     }
     for (size_t i = 0; uses_tag(s, q) && i < s->found.n; i++) {
@@ -406,7 +406,7 @@ node_search_explain(const struct node_search *s, const struct node_query *q, str
         break;
     }
     (void)err_set(e, ERR_PARAM, "the instance of %s is uncertain: %s", name, buf_str(&witnesses));
-    if (q->holder != NULL) {
+    if (q->holder != nullptr) {
         return err_advise(e, "if %s is %s, run pcs node attribute %s " CLUSTER_NODE_INSTANCE "=%s",
                           name, q->holder->id, name, q->holder->id);
     }

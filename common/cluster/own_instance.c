@@ -7,13 +7,13 @@
 #include <stdio.h>
 
 /* IMDS answers within milliseconds. Outside EC2 nothing answers. */
-#define GUESS_MS 1000
+constexpr int GUESS_MS = 1000;
 
 static void
 begin(const struct cluster_nodes *nodes, struct own_instance *ret)
 {
     *ret = (struct own_instance){.node = cluster_nodes_find_own(nodes)};
-    if (ret->node != NULL) {
+    if (ret->node != nullptr) {
         (void)snprintf(ret->recorded_vpc, sizeof(ret->recorded_vpc), "%s", ret->node->vpc_id);
         /* The record stands in for the VPC until IMDS or EC2 has named it. */
         (void)snprintf(ret->vpc_id, sizeof(ret->vpc_id), "%s", ret->node->vpc_id);
@@ -24,7 +24,7 @@ static int
 read_id(struct aws_client *client, struct deadline d, struct own_instance *own, struct err *e)
 {
     OCF_BUF struct buf id = BUF_INIT(AWS_ID_MAX);
-    struct ec2_instance *instance = NULL;
+    struct ec2_instance *instance = nullptr;
 
     TRY(aws_client_instance(client, &instance, e));
     TRY(instance_id(instance, d, &id, e));
@@ -36,28 +36,28 @@ int
 own_instance_identify(struct aws_client *client, const struct cluster_nodes *nodes,
                       struct deadline d, struct own_instance *ret, struct err *e)
 {
-    struct aws_session *session = NULL;
+    struct aws_session *session = nullptr;
 
     begin(nodes, ret);
     TRY(read_id(client, d, ret, e));
     TRY(aws_client_session(client, d, &session, e));
     /* The parameter role_arn is for the account of other instances. */
-    return aws_client_session_as(client, session->region, NULL, d, &ret->session, e);
+    return aws_client_session_as(client, session->region, nullptr, d, &ret->session, e);
 }
 
 void
 own_instance_guess(struct aws_client *client, const struct cluster_nodes *nodes, struct deadline d,
                    struct own_instance *ret)
 {
-    struct instance_nic nic = {0};
-    struct err e = {0};
+    struct instance_nic nic = {};
+    struct err e = {};
 
     begin(nodes, ret);
-    if (ret->node == NULL) {
+    if (ret->node == nullptr) {
         return;
     }
     d = deadline_cap(d, GUESS_MS);
-    if (read_id(client, d, ret, &e) == 0 && aws_client_nic(client, NULL, d, &nic, &e) == 0) {
+    if (read_id(client, d, ret, &e) == 0 && aws_client_nic(client, nullptr, d, &nic, &e) == 0) {
         (void)snprintf(ret->vpc_id, sizeof(ret->vpc_id), "%s", nic.vpc_id);
     } else {
         log_info("the instance of this node is not known: %s", e.text);
@@ -68,10 +68,10 @@ own_instance_guess(struct aws_client *client, const struct cluster_nodes *nodes,
 static const char *
 predecessor(const struct own_instance *own)
 {
-    bool has_one = own->node != NULL && own->id[0] != '\0' && own->node->instance[0] != '\0' &&
+    bool has_one = own->node != nullptr && own->id[0] != '\0' && own->node->instance[0] != '\0' &&
                    own->recorded_vpc[0] == '\0' && strcmp(own->node->instance, own->id) != 0;
 
-    return has_one ? own->node->instance : NULL;
+    return has_one ? own->node->instance : nullptr;
 }
 
 size_t
@@ -79,7 +79,7 @@ own_instance_ids(const struct own_instance *own, const char *ret[2])
 {
     ret[0] = own->id;
     ret[1] = predecessor(own);
-    return (size_t)(ret[0][0] != '\0') + (size_t)(ret[1] != NULL);
+    return (size_t)(ret[0][0] != '\0') + (size_t)(ret[1] != nullptr);
 }
 
 void
@@ -88,13 +88,13 @@ own_instance_take(struct own_instance *own, const struct ec2_instance_list *answ
 {
     const char *earlier_id = predecessor(own);
     const struct ec2_listed_instance *earlier =
-        earlier_id == NULL ? NULL : ec2_find_instance(answer, earlier_id);
+        earlier_id == nullptr ? nullptr : ec2_find_instance(answer, earlier_id);
     const struct ec2_listed_instance *found = ec2_find_instance(answer, own->id);
 
-    if (earlier != NULL) {
+    if (earlier != nullptr) {
         (void)snprintf(own->recorded_vpc, sizeof(own->recorded_vpc), "%s", earlier->vpc_id);
     }
-    if (found == NULL) {
+    if (found == nullptr) {
         return;
     }
     own->is_listed = true;
@@ -102,7 +102,7 @@ own_instance_take(struct own_instance *own, const struct ec2_instance_list *answ
     own->read_ms = deadline_now_ms(d);
     own->read_s = answer->date_s != 0 ? answer->date_s : deadline_wall_s(d);
     (void)snprintf(own->vpc_id, sizeof(own->vpc_id), "%s", found->vpc_id);
-    if (own->node != NULL && own->node->n_addresses > 0) {
+    if (own->node != nullptr && own->node->n_addresses > 0) {
         own->address = cluster_node_address_among(own->node, found->addresses, found->n_addresses);
         own->network = own->address.family != 0 ? IDENTITY_NETWORK_EC2 : IDENTITY_NETWORK_OVERLAY;
     }

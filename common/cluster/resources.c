@@ -2,7 +2,7 @@
 /* Find the settings of a resource in the CIB, in the order of precedence that Pacemaker uses. */
 #include "cluster/resources.h"
 
-#define DEEP_LEVEL 10
+constexpr int DEEP_LEVEL = 10;
 
 const struct xml_node **
 resource_primitives(const struct xml_node *n)
@@ -31,8 +31,9 @@ resource_id(const struct xml_node *resource)
 const char *
 resource_agent(const struct cib *c, const struct xml_node *resource, const char *part)
 {
-    return cib_attribute(
-        xml_attribute(resource, "template") == NULL ? resource : cib_template(c, resource), part);
+    return cib_attribute(xml_attribute(resource, "template") == nullptr ? resource
+                                                                        : cib_template(c, resource),
+                         part);
 }
 
 bool
@@ -64,7 +65,7 @@ resource_is_address(const struct cib *c, const struct xml_node *resource)
 bool
 resource_is_cloned(const struct xml_node *resource)
 {
-    return xml_select(resource, "ancestor-or-self::clone | ancestor-or-self::master") != NULL;
+    return xml_select(resource, "ancestor-or-self::clone | ancestor-or-self::master") != nullptr;
 }
 
 bool
@@ -72,20 +73,20 @@ resource_is_promotable(const struct xml_node *resource)
 {
     const struct xml_node *clone = xml_select(resource, "ancestor-or-self::clone");
 
-    return cib_boolean(cib_setting(clone, "meta_attributes", "promotable", NULL), false) ||
-           xml_select(resource, "ancestor-or-self::master") != NULL;
+    return cib_boolean(cib_setting(clone, "meta_attributes", "promotable", nullptr), false) ||
+           xml_select(resource, "ancestor-or-self::master") != nullptr;
 }
 
 const char *
 resource_parameter(const struct cib *c, const struct xml_node *resource, const char *name,
                    const char *otherwise)
 {
-    for (const struct xml_node *n = resource; n != NULL; n = xml_parent(n)) {
+    for (const struct xml_node *n = resource; n != nullptr; n = xml_parent(n)) {
         const char *of_template =
-            cib_setting(cib_template(c, n), "instance_attributes", name, NULL);
+            cib_setting(cib_template(c, n), "instance_attributes", name, nullptr);
         const char *value = cib_setting(n, "instance_attributes", name, of_template);
 
-        if (value != NULL) {
+        if (value != nullptr) {
             return value;
         }
     }
@@ -95,15 +96,15 @@ resource_parameter(const struct cib *c, const struct xml_node *resource, const c
 const char *
 resource_meta(const struct cib *c, const struct xml_node *resource, const char *name)
 {
-    for (const struct xml_node *n = resource; n != NULL; n = xml_parent(n)) {
-        const char *of_template = cib_setting(cib_template(c, n), "meta_attributes", name, NULL);
+    for (const struct xml_node *n = resource; n != nullptr; n = xml_parent(n)) {
+        const char *of_template = cib_setting(cib_template(c, n), "meta_attributes", name, nullptr);
         const char *value = cib_setting(n, "meta_attributes", name, of_template);
 
-        if (value != NULL) {
+        if (value != nullptr) {
             return value;
         }
     }
-    return cib_setting(xml_find(c->root, "rsc_defaults"), "meta_attributes", name, NULL);
+    return cib_setting(xml_find(c->root, "rsc_defaults"), "meta_attributes", name, nullptr);
 }
 
 bool
@@ -111,7 +112,7 @@ resource_is_disabled(const struct cib *c, const struct xml_node *resource)
 {
     const char *role = resource_meta(c, resource, "target-role");
 
-    return role != NULL && strcasecmp(role, "Stopped") == 0;
+    return role != nullptr && strcasecmp(role, "Stopped") == 0;
 }
 
 /*
@@ -151,13 +152,13 @@ resource_op_setting(const struct cib *c, const struct xml_node *op, const char *
 
     otherwise = cib_setting(xml_find(c->root, "op_defaults"), "meta_attributes", name, otherwise);
     otherwise = cib_setting(op, "instance_attributes", name, otherwise);
-    return value != NULL ? value : cib_setting(op, "meta_attributes", name, otherwise);
+    return value != nullptr ? value : cib_setting(op, "meta_attributes", name, otherwise);
 }
 
 uint64_t
 resource_op_interval_ms(const struct cib *c, const struct xml_node *op)
 {
-    return cib_boolean(resource_op_setting(c, op, "enabled", NULL), true)
+    return cib_boolean(resource_op_setting(c, op, "enabled", nullptr), true)
                ? cib_duration_ms(xml_attribute(op, "interval"))
                : 0;
 }
@@ -167,8 +168,8 @@ resource_deep_interval_ms(const struct cib *c, const struct xml_node *resource)
 {
     OCF_FREE const struct xml_node **ops = resource_operations(resource, "monitor");
 
-    for (size_t i = 0; ops[i] != NULL; i++) {
-        if (cib_score(resource_op_setting(c, ops[i], "OCF_CHECK_LEVEL", NULL)) >= DEEP_LEVEL &&
+    for (size_t i = 0; ops[i] != nullptr; i++) {
+        if (cib_score(resource_op_setting(c, ops[i], "OCF_CHECK_LEVEL", nullptr)) >= DEEP_LEVEL &&
             resource_op_interval_ms(c, ops[i]) > 0) {
             return resource_op_interval_ms(c, ops[i]);
         }

@@ -14,15 +14,17 @@ expression_holds(const struct cib *c, const struct xml_node *expression, const c
 {
     const char *name = cib_attribute(expression, "attribute");
     const char *value = strcmp(name, "#uname") == 0 ? node : cib_node_attribute(c, node, name);
-    bool is_equal = value != NULL && strcasecmp(value, cib_attribute(expression, "value")) == 0;
+    bool is_equal = value != nullptr && strcasecmp(value, cib_attribute(expression, "value")) == 0;
     bool is_text = cib_is(expression, "type", "") || cib_is(expression, "type", "string");
 
-    if (value == NULL && name[0] == '#') { /* such as #id, which the CIB has not as an attribute */
+    if (value == nullptr &&
+        name[0] == '#') { /* such as #id, which the CIB has not as an attribute */
         return TRUTH_UNKNOWN;
     }
     if (cib_is(expression, "operation", "defined") ||
         cib_is(expression, "operation", "not_defined")) {
-        return (value != NULL) == cib_is(expression, "operation", "defined") ? TRUTH_YES : TRUTH_NO;
+        return (value != nullptr) == cib_is(expression, "operation", "defined") ? TRUTH_YES
+                                                                                : TRUTH_NO;
     }
     if (is_text &&
         (cib_is(expression, "operation", "eq") || cib_is(expression, "operation", "ne"))) {
@@ -38,10 +40,10 @@ rule_holds(const struct cib *c, const struct xml_node *rule, const char *node)
     bool is_or = cib_is(rule, "boolean-op", "or");
     enum truth all = is_or ? TRUTH_NO : TRUTH_YES;
 
-    if (xml_attribute(rule, "id-ref") != NULL) {
+    if (xml_attribute(rule, "id-ref") != nullptr) {
         return TRUTH_UNKNOWN;
     }
-    for (const struct xml_node *n = xml_first(rule); n != NULL; n = xml_next(n)) {
+    for (const struct xml_node *n = xml_first(rule); n != nullptr; n = xml_next(n)) {
         enum truth one =
             strcmp(xml_name(n), "expression") == 0 ? expression_holds(c, n, node) : TRUTH_UNKNOWN;
 
@@ -62,17 +64,17 @@ rules_parameter(const struct cib *c, const struct xml_node *resource, const char
 {
     OCF_FREE const struct xml_node **pairs =
         xml_select_all(resource, "instance_attributes/nvpair[@name='%s']", name);
-    const char *value = NULL;
+    const char *value = nullptr;
     int best = -CIB_INFINITY - 1;
 
     /* The set with the highest score counts, and of equal ones the first. */
-    for (size_t i = 0; pairs[i] != NULL; i++) {
+    for (size_t i = 0; pairs[i] != nullptr; i++) {
         const struct xml_node *set = xml_parent(pairs[i]);
         enum truth applies = rule_holds(c, xml_find(set, "rule"), node);
         int score = cib_score(cib_attribute(set, "score"));
 
         if (applies != TRUTH_NO && score > best) {
-            value = applies == TRUTH_YES ? cib_attribute(pairs[i], "value") : NULL;
+            value = applies == TRUTH_YES ? cib_attribute(pairs[i], "value") : nullptr;
             best = score;
         }
     }
@@ -94,7 +96,7 @@ rules_exclude(const struct cib *c, const char *resource, const char *node)
                        "[not(*[not(@attribute = //nodes/node/instance_attributes/nvpair/@name)])]",
                        resource);
 
-    for (size_t i = 0; rules[i] != NULL; i++) {
+    for (size_t i = 0; rules[i] != nullptr; i++) {
         if (rule_holds(c, rules[i], node) == TRUTH_YES) {
             return true;
         }
@@ -111,7 +113,7 @@ rules_location_score(const struct cib *c, const struct xml_node *location, const
     bool is_known = true;
 
     *ret = 0;
-    for (size_t i = 0; scored[i] != NULL; i++) {
+    for (size_t i = 0; scored[i] != nullptr; i++) {
         enum truth is_named = cib_is(location, "node", node) ? TRUTH_YES : TRUTH_NO;
         enum truth holds = scored[i] == location ? is_named : rule_holds(c, scored[i], node);
 

@@ -12,14 +12,14 @@ void
 simulation_ban(const struct cib *copy, const char *resource, const char *node)
 {
     const struct xml_node *constraints = xml_find(copy->root, "constraints");
-    const struct xml_node *ban = NULL;
+    const struct xml_node *ban = nullptr;
     unsigned n = 0;
     char id[64];
 
-    if (constraints == NULL) {
+    if (constraints == nullptr) {
         return; /* the scheduler refuses such a CIB */
     }
-    for (const struct xml_node *each = xml_first(constraints); each != NULL;
+    for (const struct xml_node *each = xml_first(constraints); each != nullptr;
          each = xml_next(each)) {
         n++;
     }
@@ -38,25 +38,25 @@ simulation_run(const struct cib *c, struct deadline d, struct simulation *ret, s
     OCF_BUF struct buf input = BUF_INIT(CIB_OUTPUT_MAX);
     OCF_BUF struct buf output = BUF_INIT(CIB_OUTPUT_MAX);
     char file[64];
-    const char *const argv[] = {"crm_simulate", file, "--simulate", "--output-as=xml", NULL};
+    const char *const argv[] = {"crm_simulate", file, "--simulate", "--output-as=xml", nullptr};
     int rc = 0;
 
-    *ret = (struct simulation){0};
+    *ret = (struct simulation){};
     if (fd < 0 || xml_write(xml_parent(c->root), &input) < 0 ||
         dprintf(fd, "%s", buf_str(&input)) < 0) {
         return err_set(e, ERR_SYSTEM, "cannot copy the CIB: %s", strerror(errno));
     }
     (void)snprintf(file, sizeof(file), "--xml-file=/proc/self/fd/%d", fd);
-    rc = program_run(argv, NULL, d, &output, e);
+    rc = program_run(argv, nullptr, d, &output, e);
     /* The program also fails if the actions end halfway. The cluster would then plan the rest. */
-    if (rc < 0 || (rc > 0 && strstr(buf_str(&output), "</revised_cluster_status>") == NULL)) {
+    if (rc < 0 || (rc > 0 && strstr(buf_str(&output), "</revised_cluster_status>") == nullptr)) {
         return rc < 0 ? rc : err_set(e, ERR_SYSTEM, "crm_simulate returned %d", rc);
     }
     TRY(cib_parse_output(argv[0], &output, &ret->document, e));
-    ret->before = xml_find(xml_root(ret->document, NULL), "cluster_status");
-    ret->after = xml_find(xml_root(ret->document, NULL), "revised_cluster_status");
-    if (xml_find(ret->after, "resources") == NULL &&
-        xml_select(c->resources, ".//primitive") != NULL) {
+    ret->before = xml_find(xml_root(ret->document, nullptr), "cluster_status");
+    ret->after = xml_find(xml_root(ret->document, nullptr), "revised_cluster_status");
+    if (xml_find(ret->after, "resources") == nullptr &&
+        xml_select(c->resources, ".//primitive") != nullptr) {
         return err_set(e, ERR_MALFORMED, "crm_simulate shows no resources");
     }
     return 0;
@@ -77,7 +77,7 @@ simulation_instance(const struct xml_node *state, const char *resource, bool pro
                       "resources//resource[@active='true'][starts-with(concat(@id, ':'), '%.*s:')]"
                       "[%s][node/@name='%s' or %s]",
                       (int)strcspn(resource, ":"), resource, promoted ? CIB_IS_PROMOTED : "true()",
-                      node == NULL ? "" : node, node == NULL ? "true()" : "false()");
+                      node == nullptr ? "" : node, node == nullptr ? "true()" : "false()");
 }
 
 const char *

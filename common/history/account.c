@@ -5,12 +5,12 @@
 
 #include <sys/param.h>
 
-#define STEPS_MAX 24
+constexpr int STEPS_MAX = 24;
 
 /* `pcs resource restart` disables a resource, and enables it again when it has stopped. */
-#define RESTART_MS 15000
+constexpr int RESTART_MS = 15000;
 
-#define VERB_MS 120000
+constexpr int VERB_MS = 120000;
 
 /* A node that is cut off, or cannot stop a resource, serves its clients until it is fenced. */
 #define HAS_KNOWN_BEGINNING "self::*[@timed][@silence > 0 or cause/@action='stop']"
@@ -71,7 +71,7 @@ time_actions(struct account *a, uint64_t now_ms)
     uint64_t end_ms = 0;
     size_t n = 0;
 
-    while (a->ops[n] != NULL) {
+    while (a->ops[n] != nullptr) {
         n++;
     }
     qsort((void *)a->ops, n, sizeof(const struct xml_node *), by_time);
@@ -82,7 +82,7 @@ time_actions(struct account *a, uint64_t now_ms)
         const struct xml_node *trouble =
             is_start(op) ? xml_select(a->open, "trouble[floor(@fenced div 1000) = %s]",
                                       NUMBER(cib_number(op, "second")))
-                         : NULL;
+                         : nullptr;
         uint64_t after_ms = MAX(cib_number(op, "after"), cib_number(trouble, "fenced"));
         uint64_t earliest_ms = MAX(end_ms, after_ms);
         uint64_t begin_ms = MIN(MAX(earliest_ms, second_ms), second_ms + MS_PER_S - 1);
@@ -115,9 +115,9 @@ explains(const struct account *a, const struct xml_node *cause)
     /* A move that is cleared during the stop ends where it began. */
     if (!has_left &&
         xml_select(cause, "self::*[@id='moved' or @id='constraint' or @id='some-command']") !=
-            NULL) {
+            nullptr) {
         return xml_select(a->cib->root, "constraints/*[@id='%s']",
-                          cib_attribute(cause, "subject")) == NULL;
+                          cib_attribute(cause, "subject")) == nullptr;
     }
     return cib_is(cause, "towards", "") || cib_is(cause, "towards", a->to) ||
            cib_is(cause, "towards", a->tried);
@@ -130,13 +130,13 @@ find_reason(struct account *a, bool has_stop)
     const struct xml_node *intent = xml_find(a->open, "cause");
     uint64_t decided_ms = cib_number(a->open, "decided");
 
-    a->cause = explains(a, intent) ? intent : NULL;
-    if (a->cause == NULL && (has_stop || (decided_ms > 0 && strcmp(a->from, a->to) == 0))) {
+    a->cause = explains(a, intent) ? intent : nullptr;
+    if (a->cause == nullptr && (has_stop || (decided_ms > 0 && strcmp(a->from, a->to) == 0))) {
         a->cause = causes_add_dependency(
             a->cib, a->s, a->service, decided_ms > 0 ? MIN(decided_ms, a->began_ms) : a->began_ms,
             a->ended_ms);
     }
-    a->is_accident = cib_is(a->cause, "id", "no-quorum") || (a->cause == NULL && !has_stop);
+    a->is_accident = cib_is(a->cause, "id", "no-quorum") || (a->cause == nullptr && !has_stop);
     a->outage = has_stop ? "about" : "";
     /* In a restart, the record of the start replaces that of the stop. */
     if (!has_stop && decided_ms > 0 &&
@@ -153,14 +153,14 @@ find_beginning(struct account *a)
     const struct xml_node *trouble = xml_select(a->open, "trouble[@node='%s']", a->from);
     const struct xml_node *first = a->ops[0];
     uint64_t silent_ms = cib_number(trouble, "at") - cib_number(trouble, "silence");
-    bool has_stop = first != NULL && !is_start(first) && cib_is(first, "node", a->from);
+    bool has_stop = first != nullptr && !is_start(first) && cib_is(first, "node", a->from);
 
-    if (trouble != NULL && silent_ms < a->began_ms &&
+    if (trouble != nullptr && silent_ms < a->began_ms &&
         (!has_stop || cib_number(trouble, "silence") > 0)) {
         a->cause = xml_find(trouble, "cause");
         a->is_accident = true;
         a->began_ms = silent_ms;
-        a->outage = xml_select(trouble, HAS_KNOWN_BEGINNING) != NULL ? "at-most" : "";
+        a->outage = xml_select(trouble, HAS_KNOWN_BEGINNING) != nullptr ? "at-most" : "";
     } else if (has_stop && cib_is(first, "name", "monitor")) {
         a->cause = xml_first(first);
         a->is_accident = true;
@@ -188,7 +188,7 @@ kind_of(const struct account *a)
 static bool
 is_work_of(const struct account *a, const struct xml_node *verb)
 {
-    if ((a->is_accident && a->cause != NULL) || cib_is(a->cause, "id", "moved") ||
+    if ((a->is_accident && a->cause != nullptr) || cib_is(a->cause, "id", "moved") ||
         cib_is(a->cause, "id", "health")) {
         return false;
     }
@@ -203,7 +203,7 @@ is_work_of(const struct account *a, const struct xml_node *verb)
     }
     if (cib_is(verb, "name", "switchover") || cib_is(verb, "name", HISTORY_NO_ANSWER)) {
         return a->from[0] != '\0' && a->to[0] != '\0' &&
-               (a->cause == NULL || cib_is(a->cause, "id", "constraint") ||
+               (a->cause == nullptr || cib_is(a->cause, "id", "constraint") ||
                 cib_is(a->cause, "id", "dependency") || cib_is(a->cause, "id", "some-command"));
     }
     return cib_is(verb, "name", kind_of(a));
@@ -212,13 +212,13 @@ is_work_of(const struct account *a, const struct xml_node *verb)
 static const struct xml_node *
 find_verb(const struct account *a, const struct xml_node *verbs)
 {
-    const struct xml_node *found = NULL;
+    const struct xml_node *found = nullptr;
 
-    for (const struct xml_node *verb = xml_first(verbs); verb != NULL; verb = xml_next(verb)) {
+    for (const struct xml_node *verb = xml_first(verbs); verb != nullptr; verb = xml_next(verb)) {
         uint64_t at_ms = cib_number(verb, "at");
 
         if (at_ms > cib_number(a->service, "verb") && at_ms + VERB_MS > a->began_ms &&
-            at_ms < a->began_ms + (found == NULL ? MS_PER_S : 0) && is_work_of(a, verb)) {
+            at_ms < a->began_ms + (found == nullptr ? MS_PER_S : 0) && is_work_of(a, verb)) {
             found = verb;
         }
     }
@@ -228,8 +228,8 @@ find_verb(const struct account *a, const struct xml_node *verbs)
 static void
 add_setback(const struct account *a, const struct xml_node *cause, const struct xml_node *event)
 {
-    if (cause != NULL && cause != a->cause && xml_find(event, "setback") == NULL) {
-        (void)xml_insert_copy(xml_add_element(event, "setback"), NULL, cause);
+    if (cause != nullptr && cause != a->cause && xml_find(event, "setback") == nullptr) {
+        (void)xml_insert_copy(xml_add_element(event, "setback"), nullptr, cause);
     }
 }
 
@@ -243,7 +243,7 @@ add_action(const struct xml_node *op, const struct xml_node *event)
     const struct xml_node *step =
         xml_select(event, "step[@name='%s'][@resource='%s'][@node='%s']", name, resource, node);
 
-    if (step == NULL && xml_select(event, "step[%d]", STEPS_MAX) == NULL) {
+    if (step == nullptr && xml_select(event, "step[%d]", STEPS_MAX) == nullptr) {
         step = RECORD_ADD(event, "step", "name", name, "resource", resource, "node", node);
     }
     RECORD_SET(step, "ms", NUMBER(cib_number(step, "ms") + cib_number(op, "ms")));
@@ -255,8 +255,8 @@ add_steps(const struct account *a, const struct xml_node *event)
     OCF_FREE const struct xml_node **troubles = xml_select_all(a->open, "trouble");
     const struct xml_node **next = troubles;
 
-    for (const struct xml_node **op = a->ops; *op != NULL; op++) {
-        for (; *next != NULL && is_start(*op) &&
+    for (const struct xml_node **op = a->ops; *op != nullptr; op++) {
+        for (; *next != nullptr && is_start(*op) &&
                cib_number(*next, "at") / MS_PER_S <= cib_number(*op, "second");
              next++) {
             add_setback(a, xml_find(*next, "cause"), event);
@@ -275,7 +275,7 @@ part_of(const struct account *a)
 {
     const char *part = "";
 
-    for (const struct xml_node **op = a->ops; *op != NULL; op++) {
+    for (const struct xml_node **op = a->ops; *op != nullptr; op++) {
         part = resource_id(resource_top(resource_find(a->cib, cib_attribute(*op, "resource"))));
         if (strcmp(part, a->s->id) == 0) {
             return "";
@@ -298,13 +298,14 @@ account_add(const struct service *s, const struct xml_node *service, const char 
                         .to = to,
                         .tried = "",
                         .key = ""};
-    const struct xml_node *verb = NULL;
-    const struct xml_node *event = NULL;
+    const struct xml_node *verb = nullptr;
+    const struct xml_node *event = nullptr;
 
     time_actions(&a, now->at_ms);
     find_beginning(&a);
     verb = find_verb(&a, now->verbs);
-    if (to[0] == '\0' && verb == NULL && ops[0] != NULL && now->at_ms < a.ended_ms + RESTART_MS) {
+    if (to[0] == '\0' && verb == nullptr && ops[0] != nullptr &&
+        now->at_ms < a.ended_ms + RESTART_MS) {
         return false;
     }
     event = RECORD_ADD(
@@ -317,14 +318,14 @@ account_add(const struct service *s, const struct xml_node *service, const char 
         RECORD_ADD(event, "cause", "id", HISTORY_NO_ANSWER, "node", a.from);
         RECORD_SET(event, "outage", "at-least");
         RECORD_SET(service, "verb", cib_attribute(verb, "at"));
-    } else if (verb != NULL) {
+    } else if (verb != nullptr) {
         RECORD_ADD(event, "cause", "id", "command", "action", cib_attribute(verb, "name"), "node",
                    cib_attribute(verb, "on"), "user", cib_attribute(verb, "user"));
         RECORD_SET(service, "verb", cib_attribute(verb, "at"));
     } else if (a.from[0] == '\0') {
         RECORD_ADD(event, "cause", "id", "enabled");
-    } else if (a.cause != NULL) {
-        (void)xml_insert_copy(event, NULL, a.cause);
+    } else if (a.cause != nullptr) {
+        (void)xml_insert_copy(event, nullptr, a.cause);
     }
     add_steps(&a, event);
     return true;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Find in a CIB why a service leaves its node. */
 #include "base/text.h"
-#include "check/node_checks.h"
+#include "cluster/failed_operation.h"
 #include "cluster/lease.h"
 #include "cluster/resources.h"
 #include "cluster/rules.h"
@@ -9,7 +9,7 @@
 
 #include <sys/param.h>
 
-#define DETAIL_SIZE 200
+constexpr int DETAIL_SIZE = 200;
 
 void
 causes_digest(const struct service *s, char ret[RECORD_ID_SIZE])
@@ -19,9 +19,9 @@ causes_digest(const struct service *s, char ret[RECORD_ID_SIZE])
         OCF_FREE const struct xml_node **all =
             xml_select_all(s->members[i], "instance_attributes/nvpair");
 
-        for (size_t k = 0; all[k] != NULL; k++) {
+        for (size_t k = 0; all[k] != nullptr; k++) {
             (void)record_id((const char *const[]){ret, cib_attribute(all[k], "name"),
-                                                  cib_attribute(all[k], "value"), NULL},
+                                                  cib_attribute(all[k], "value"), nullptr},
                             ret);
         }
     }
@@ -31,15 +31,15 @@ const char *
 causes_of_stop(const struct cib *c, const struct xml_node *resource)
 {
     if (resource_is_disabled(c, resource) ||
-        cib_boolean(cib_property(c, "stop-all-resources", NULL), false)) {
+        cib_boolean(cib_property(c, "stop-all-resources", nullptr), false)) {
         return "disabled";
     }
     return xml_select(c->root,
                       "constraints/rsc_ticket[(@rsc | .//resource_ref/@id)[.='%s' or .='%s']]"
                       "[not(@ticket=//ticket_state[@granted='true'][not(@standby='true')]/@id)]",
-                      resource_id(resource), resource_id(resource_top(resource))) != NULL
+                      resource_id(resource), resource_id(resource_top(resource))) != nullptr
                ? "ticket"
-               : NULL;
+               : nullptr;
 }
 
 void
@@ -47,7 +47,7 @@ causes_add_failure(const struct xml_node *parent, const char *node, const struct
 {
     char reason[DETAIL_SIZE];
 
-    text_one_line(history_reason(op), reason, sizeof(reason));
+    text_one_line(failed_operation_reason(op), reason, sizeof(reason));
     RECORD_ADD(parent, "cause", "id", "action-failed", "node", node, "subject",
                resource_id(xml_parent(op)), "action", cib_attribute(op, "operation"), "detail",
                reason);
@@ -66,7 +66,7 @@ add_state_of_node(const struct cib *c, const char *node, const struct xml_node *
         RECORD_ADD(open, "cause", "id", "shutdown", "node", node);
     } else if (cib_boolean(cib_node_attribute(c, node, "standby"), false)) {
         RECORD_ADD(open, "cause", "id", "standby", "node", node);
-    } else if (health != NULL &&
+    } else if (health != nullptr &&
                strcmp(cib_property(c, "node-health-strategy", "none"), "none") != 0) {
         RECORD_ADD(open, "cause", "id", "health", "node", node, "subject",
                    cib_attribute(health, "name"), "detail", event);
@@ -123,11 +123,11 @@ static struct pull
 weigh(const struct cib *c, const struct service *s, const char *here, const char *there)
 {
     OCF_FREE const struct xml_node **all = xml_select_all(c->root, "constraints/rsc_location");
-    struct pull strongest = {0};
+    struct pull strongest = {};
     bool is_decisive = false;
     int64_t sum = 0;
 
-    for (size_t i = 0; all[i] != NULL; i++) {
+    for (size_t i = 0; all[i] != nullptr; i++) {
         /* A command makes its constraint for this move, so its lifetime has not ended. */
         bool is_command = strcmp(cause_of_constraint(all[i]), "constraint") != 0;
         bool is_known = false;
@@ -149,7 +149,7 @@ weigh(const struct cib *c, const struct service *s, const char *here, const char
             is_decisive = is_command || scores[0] <= -CIB_INFINITY;
         }
     }
-    return is_decisive || sum > stickiness_of(c, s) ? strongest : (struct pull){0};
+    return is_decisive || sum > stickiness_of(c, s) ? strongest : (struct pull){};
 }
 
 /* Name the constraint that pushes the service off its node, or draws it to another, if one does. */
@@ -158,14 +158,14 @@ add_constraint(const struct cib *c, const struct service *s, const char *node,
                const struct xml_node *open)
 {
     OCF_FREE const struct xml_node **nodes = xml_select_all(c->status, "node_state");
-    struct pull strongest = {0};
+    struct pull strongest = {};
 
-    for (size_t i = 0; nodes[i] != NULL; i++) {
+    for (size_t i = 0; nodes[i] != nullptr; i++) {
         const struct pull p = weigh(c, s, node, cib_attribute(nodes[i], "uname"));
 
         strongest = p.force > strongest.force ? p : strongest;
     }
-    if (strongest.location != NULL) {
+    if (strongest.location != nullptr) {
         RECORD_ADD(open, "cause", "id", cause_of_constraint(strongest.location), "subject",
                    resource_id(strongest.location), "towards", strongest.towards);
     }
@@ -179,21 +179,21 @@ causes_add_dependency(const struct cib *c, const struct service *s, const struct
         c->status, "*/lrm/*/*/*[@rc-code=0][@last-rc-change >= %s][@last-rc-change <= %s]",
         NUMBER(began_ms / MS_PER_S), NUMBER(ended_ms / MS_PER_S));
 
-    for (size_t i = 0; ops[i] != NULL; i++) {
+    for (size_t i = 0; ops[i] != nullptr; i++) {
         const char *id = resource_id(xml_parent(ops[i]));
         const char *node = cib_attribute(xml_select(ops[i], "ancestor::node_state"), "uname");
         const char *action = "";
         const struct xml_node *order = service_order_after(c, s, id, &action);
 
         /* An instance of a clone on another node may start without any effect on the service. */
-        if (order != NULL && cib_is(ops[i], "operation", action) &&
+        if (order != nullptr && cib_is(ops[i], "operation", action) &&
             (strcmp(action, "promote") == 0 || !resource_is_cloned(resource_find(c, id)) ||
              cib_is(service, "node", node))) {
             return RECORD_ADD(xml_find(service, "open"), "cause", "id", "dependency", "subject", id,
                               "action", action, "node", node, "order", resource_id(order));
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 void
@@ -206,7 +206,7 @@ causes_add_intent(const struct cib *c, const struct service *s, const struct xml
     for (size_t i = 0; i < s->n_members; i++) {
         const char *id = causes_of_stop(c, s->members[i]);
 
-        if (id != NULL) {
+        if (id != nullptr) {
             RECORD_ADD(open, "cause", "id", id);
             return;
         }

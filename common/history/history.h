@@ -2,16 +2,16 @@
 #ifndef OCF_AWS_HISTORY_H
 #define OCF_AWS_HISTORY_H
 
-#include "check/catalogue.h"
 #include "cluster/cib.h"
+#include "findings/catalogue.h"
 
 /*
  * The failovers, switchovers, restarts and fencings of the cluster. One node records them, in the
  * monitor of instance-health that follows their end, and all nodes keep a copy.
  */
 
-#define HISTORY_EVENTS_MAX 200   /* older events are dropped */
-#define HISTORY_TEXT_MAX   32768 /* enough for each form of one event */
+constexpr int HISTORY_EVENTS_MAX = 200; /* older events are dropped */
+constexpr int HISTORY_TEXT_MAX = 32768; /* enough for each form of one event */
 
 /* The strings are never NULL, and are valid until history_done(). */
 struct history_event {

@@ -20,13 +20,13 @@
 #define SURPLUS_OPS "open/op[position() > 16][position() <= last() - 32]"
 
 /* After an election the actions of a node vanish for a moment, so some old keys are kept. */
-#define OLD_KEYS 16
+constexpr int OLD_KEYS = 16;
 
 /* A failure that has stopped nothing for so long is one that the cluster ignores. */
-#define IGNORED_MS 300000
+constexpr int IGNORED_MS = 300000;
 
 /* How much later than a live CIB an older input of the scheduler may be written. */
-#define OVERTAKEN_MS 5000
+constexpr int OVERTAKEN_MS = 5000;
 
 struct watch {
     const struct sight *now;
@@ -42,7 +42,7 @@ has_word(const char *list, const char *word)
     OCF_BUF struct buf padded = BUF_INIT(CIB_OUTPUT_MAX);
 
     BUF_CAT(&padded, " ", word, " ");
-    return strstr(list, buf_str(&padded)) != NULL;
+    return strstr(list, buf_str(&padded)) != nullptr;
 }
 
 /* What happens to the standbys of a promotable clone does not interrupt the service. */
@@ -69,7 +69,7 @@ is_reload(const struct watch *w, const struct xml_node *op, const char *node)
     const char *known = cib_attribute(w->service, "digests");
 
     return cib_is(op, "operation", "start") && cib_is(op, "rc-code", "0") &&
-           xml_find(w->service, "open/op") == NULL &&
+           xml_find(w->service, "open/op") == nullptr &&
            has_word(known, DIGEST_ID(op, node, "op-restart-digest")) &&
            !has_word(known, DIGEST_ID(op, node, "op-digest"));
 }
@@ -88,7 +88,7 @@ remember_digests(const struct watch *w, const char *node)
         if (cib_is(op, "op-status", "-1")) {
             return;
         }
-        if (xml_attribute(op, "op-restart-digest") != NULL) {
+        if (xml_attribute(op, "op-restart-digest") != nullptr) {
             BUF_CAT(&words, " ", DIGEST_ID(op, node, "op-digest"), " ",
                     DIGEST_ID(op, node, "op-restart-digest"), " ");
         }
@@ -103,7 +103,7 @@ is_inconclusive(const struct xml_node *op)
     return xml_select(op,
                       "self::*[@op-status != 0 and @op-status != 2 or "
                       "starts-with(@exit-reason, '%s')]",
-                      clients_text(CLIENTS_UNKNOWN)) != NULL;
+                      clients_text(CLIENTS_UNKNOWN)) != nullptr;
 }
 
 static void
@@ -115,12 +115,12 @@ collect_op(struct watch *w, const struct xml_node *member, const struct xml_node
     bool is_pending = cib_is(n, "op-status", "-1");
     const char *second = cib_attribute(n, "last-rc-change");
     const char *key = RECORD_ID(cib_attribute(n, "transition-key"), is_monitor ? second : "");
-    const struct xml_node *op = NULL;
+    const struct xml_node *op = nullptr;
 
     if (!concerns_clients(w, member, node, action)) {
         return;
     }
-    if (!is_monitor || xml_select(n, "self::*" IS_OPEN_FAILURE) == NULL ||
+    if (!is_monitor || xml_select(n, "self::*" IS_OPEN_FAILURE) == nullptr ||
         cib_number(n, "last-rc-change") * MS_PER_S + IGNORED_MS < w->now->at_ms) {
         BUF_CAT(&w->keys, " ", key);
     }
@@ -130,7 +130,7 @@ collect_op(struct watch *w, const struct xml_node *member, const struct xml_node
     }
     w->is_busy = w->is_busy || is_pending;
     op = xml_select(w->service, "open/op[@key='%s']", key);
-    if (op == NULL) {
+    if (op == nullptr) {
         op = RECORD_ADD(xml_find(w->service, "open"), "op", "key", key, "name", action, "resource",
                         resource_id(member), "node", node, "after",
                         is_monitor ? NUMBER(w->now->at_ms)
@@ -138,7 +138,7 @@ collect_op(struct watch *w, const struct xml_node *member, const struct xml_node
     }
     RECORD_SET(op, "second", second, "call", cib_attribute(n, "call-id"), "ms",
                is_pending || is_monitor ? "" : cib_attribute(n, "exec-time"));
-    if (!is_pending && xml_first(op) == NULL && (is_monitor || !cib_is(n, "rc-code", "0"))) {
+    if (!is_pending && xml_first(op) == nullptr && (is_monitor || !cib_is(n, "rc-code", "0"))) {
         causes_add_failure(op, node, n);
         RECORD_SET(op, "inconclusive", is_monitor && is_inconclusive(n) ? "1" : "");
     }
@@ -153,7 +153,7 @@ collect(struct watch *w)
         OCF_FREE const struct xml_node **all =
             xml_select_all(w->now->cib->status, ACTIONS, resource_id(w->s->members[i]));
 
-        for (size_t k = 0; all[k] != NULL; k++) {
+        for (size_t k = 0; all[k] != nullptr; k++) {
             collect_op(w, w->s->members[i], all[k]);
         }
     }
@@ -168,7 +168,7 @@ remember_keys(struct watch *w)
     size_t n_old = 0;
 
     buf_adds(&w->keys, " ");
-    for (char *rest = old; rest != NULL && n_old < OLD_KEYS;) {
+    for (char *rest = old; rest != nullptr && n_old < OLD_KEYS;) {
         const char *key = strsep(&rest, " ");
 
         if (key[0] != '\0' && !has_word(buf_str(&w->keys), key)) {
@@ -207,13 +207,13 @@ settle(struct watch *w, const char *node)
 static bool
 is_stopped_on_purpose(const struct watch *w)
 {
-    bool was_told = xml_select(w->service, "open/cause[@id='disabled' or @id='ticket']") != NULL;
+    bool was_told = xml_select(w->service, "open/cause[@id='disabled' or @id='ticket']") != nullptr;
     bool is_told = false;
     bool runs = false;
 
     for (size_t i = 0; i < w->s->n_members; i++) {
         const struct xml_node *member = w->s->members[i];
-        bool must_stop = causes_of_stop(w->now->cib, member) != NULL;
+        bool must_stop = causes_of_stop(w->now->cib, member) != nullptr;
         bool is_active = resource_active_node(w->now->cib->status, resource_id(member),
                                               resource_is_promotable(member))[0] != '\0';
 
@@ -234,15 +234,15 @@ conclude(struct watch *w, const char *active)
 
     if (active[0] == '\0') {
         if (is_in_place) {
-            return xml_find(w->service, "open/op") == NULL || is_stopped_on_purpose(w);
+            return xml_find(w->service, "open/op") == nullptr || is_stopped_on_purpose(w);
         }
         return is_stopped_on_purpose(w) && account_add(w->s, w->service, "", w->now);
     }
-    if (!is_in_place || xml_select(w->service, STARTS) != NULL) {
+    if (!is_in_place || xml_select(w->service, STARTS) != nullptr) {
         return account_add(w->s, w->service, active, w->now);
     }
     /* The CIB shows the resources of a fenced node for another moment. */
-    return xml_select(w->service, "open/trouble[@fenced][@node=../../@node]") == NULL;
+    return xml_select(w->service, "open/trouble[@fenced][@node=../../@node]") == nullptr;
 }
 
 static void
@@ -253,11 +253,11 @@ observe_service(const struct xml_node *state, const struct service *s, const str
     const char *active = service_active_node(now->cib, s);
     char digest[RECORD_ID_SIZE];
 
-    if (w.service != NULL) {
+    if (w.service != nullptr) {
         const struct xml_node *open = xml_find(w.service, "open");
 
         collect(&w);
-        if (xml_select(w.service, "self::*[@node!='']/open[not(cause | @since)]") != NULL &&
+        if (xml_select(w.service, "self::*[@node!='']/open[not(cause | @since)]") != nullptr &&
             cib_number(open, "decided") == 0) {
             causes_add_intent(now->cib, s, w.service);
         }
@@ -284,7 +284,8 @@ drop_unused_members(const struct xml_node *state, const struct cib *c, struct se
     size_t n = 0;
 
     for (size_t i = 0; i < s->n_members; i++) {
-        if (known == NULL || s->members[i] == s->main || !resource_is_disabled(c, s->members[i]) ||
+        if (known == nullptr || s->members[i] == s->main ||
+            !resource_is_disabled(c, s->members[i]) ||
             has_word(cib_attribute(known, "members"), resource_id(s->members[i]))) {
             s->members[n++] = s->members[i];
         }
@@ -297,13 +298,13 @@ forget_removed(const struct xml_node *state, const struct services *list)
 {
     OCF_FREE const struct xml_node **all = xml_select_all(state, "service");
 
-    for (size_t i = 0; all[i] != NULL; i++) {
+    for (size_t i = 0; all[i] != nullptr; i++) {
         size_t k = 0;
 
         while (k < list->n && !cib_is(all[i], "id", list->items[k].id)) {
             k++;
         }
-        if (k == list->n || xml_find(all[i], "open") == NULL) {
+        if (k == list->n || xml_find(all[i], "open") == nullptr) {
             xml_remove(all[i]);
         }
     }
@@ -334,7 +335,7 @@ note_gap(const struct xml_node *state, const struct sight *now)
     OCF_FREE const struct xml_node **all = xml_select_all(state, "service/open[not(@since)]");
     const char *dc = cib_attribute(xml_parent(now->cib->root), "dc-uuid");
 
-    for (size_t i = 0; all[i] != NULL && !(now->is_gapless && cib_is(state, "dc", dc)); i++) {
+    for (size_t i = 0; all[i] != nullptr && !(now->is_gapless && cib_is(state, "dc", dc)); i++) {
         RECORD_SET(all[i], "decided", "");
         record_remove(all[i], "cause");
     }
@@ -344,8 +345,8 @@ note_gap(const struct xml_node *state, const struct sight *now)
 void
 observe_cib(const struct xml_node *state, const struct sight *now)
 {
-    OCF_CLEANUP(services_done) struct services list = {0};
-    OCF_FINDINGS struct findings ignored = {0};
+    OCF_CLEANUP(services_done) struct services list = {};
+    OCF_FINDINGS struct findings ignored = {};
 
     if (is_overtaken(state, now)) {
         return;

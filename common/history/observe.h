@@ -2,7 +2,7 @@
 #ifndef OCF_AWS_HISTORY_OBSERVE_H
 #define OCF_AWS_HISTORY_OBSERVE_H
 
-#include "check/services.h"
+#include "findings/services.h"
 #include "history/record.h"
 
 /*

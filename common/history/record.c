@@ -11,7 +11,7 @@
 const struct xml_node *
 record_set(const struct xml_node *n, const char *const *pairs)
 {
-    for (; pairs[0] != NULL; pairs += 2) {
+    for (; pairs[0] != nullptr; pairs += 2) {
         if (!cib_is(n, pairs[0], pairs[1])) {
             xml_set_attribute(n, pairs[0], pairs[1]);
         }
@@ -24,7 +24,7 @@ record_remove(const struct xml_node *n, const char *path)
 {
     OCF_FREE const struct xml_node **all = xml_select_all(n, "%s", path);
 
-    for (size_t i = 0; all[i] != NULL; i++) {
+    for (size_t i = 0; all[i] != nullptr; i++) {
         xml_remove(all[i]);
     }
 }
@@ -35,7 +35,7 @@ record_id(const char *const *texts, char ret[RECORD_ID_SIZE])
 {
     uint64_t hash = 0xcbf29ce484222325;
 
-    for (; *texts != NULL; texts++) {
+    for (; *texts != nullptr; texts++) {
         for (size_t i = 0, len = strlen(*texts); i <= len; i++) {
             hash = (hash ^ (unsigned char)(*texts)[i]) * 0x100000001b3;
         }
@@ -49,10 +49,10 @@ record_root(struct history *h)
 {
     static const char empty[] = "<history/>";
 
-    if (h->document == NULL && xml_parse(empty, strlen(empty), &h->document, NULL) < 0) {
+    if (h->document == nullptr && xml_parse(empty, strlen(empty), &h->document, nullptr) < 0) {
         no_memory();
     }
-    return xml_root(h->document, NULL);
+    return xml_root(h->document, nullptr);
 }
 
 void
@@ -60,7 +60,7 @@ history_done(struct history *h)
 {
     free(h->events);
     xml_done(&h->document);
-    *h = (struct history){0};
+    *h = (struct history){};
 }
 
 static int
@@ -88,8 +88,8 @@ is_same(const struct history_event *a, const struct history_event *b)
 static int
 knowledge_of(const struct history_event *event)
 {
-    bool has_cause = xml_find(event->element, "cause") != NULL;
-    bool has_reason = xml_select(event->element, RECORD_HAS_REASON) != NULL;
+    bool has_cause = xml_find(event->element, "cause") != nullptr;
+    bool has_reason = xml_select(event->element, RECORD_HAS_REASON) != nullptr;
 
     return 2 * (has_cause + has_reason) + !cib_is(event->element, "outage", "");
 }
@@ -112,7 +112,7 @@ list_events(struct history *h)
 
     free(OCF_STEAL(h->events));
     h->n = 0;
-    for (size_t i = 0; all[i] != NULL; i++) {
+    for (size_t i = 0; all[i] != nullptr; i++) {
         const struct history_event event = {.id = cib_attribute(all[i], "id"),
                                             .kind = cib_attribute(all[i], "kind"),
                                             .service = cib_attribute(all[i], "service"),
@@ -140,18 +140,18 @@ record_tidy(struct history *h)
 {
     OCF_BUF struct buf room = BUF_INIT(NODE_DATA_MAX - sizeof("<history></history>"));
     const struct xml_node *state = xml_find(record_root(h), "state");
-    const struct xml_node *next = NULL;
-    struct history tidy = {0};
+    const struct xml_node *next = nullptr;
+    struct history tidy = {};
 
     list_events(h);
-    if (h->events != NULL) {
+    if (h->events != nullptr) {
         qsort(h->events, h->n, sizeof(*h->events), by_end);
     }
-    if (state != NULL) {
+    if (state != nullptr) {
         (void)xml_write(state, &room);
-        next = xml_insert_copy(record_root(&tidy), NULL, state);
+        next = xml_insert_copy(record_root(&tidy), nullptr, state);
     }
-    for (size_t i = 1; h->events != NULL && i <= h->n && i <= HISTORY_EVENTS_MAX; i++) {
+    for (size_t i = 1; h->events != nullptr && i <= h->n && i <= HISTORY_EVENTS_MAX; i++) {
         if (xml_write(h->events[h->n - i].element, &room) == 0) {
             next = xml_insert_copy(record_root(&tidy), next, h->events[h->n - i].element);
         }
@@ -165,17 +165,18 @@ int
 record_merge(struct history *h, const char *text, struct err *e)
 {
     const struct xml_node *root = record_root(h);
-    OCF_XML struct xml_document *x = NULL;
+    OCF_XML struct xml_document *x = nullptr;
 
-    if (xml_parse(text, strlen(text), &x, NULL) < 0 || xml_root(x, "history") == NULL) {
+    if (xml_parse(text, strlen(text), &x, nullptr) < 0 || xml_root(x, "history") == nullptr) {
         return err_set(e, ERR_MALFORMED, "a copy of the history is damaged");
     }
-    for (const struct xml_node *n = xml_first(xml_root(x, NULL)); n != NULL; n = xml_next(n)) {
+    for (const struct xml_node *n = xml_first(xml_root(x, nullptr)); n != nullptr;
+         n = xml_next(n)) {
         if (strcmp(xml_name(n), "state") != 0) {
-            (void)xml_insert_copy(root, NULL, n);
+            (void)xml_insert_copy(root, nullptr, n);
         } else if (cib_number(n, "version") > cib_number(xml_find(root, "state"), "version")) {
             record_remove(root, "state");
-            (void)xml_insert_copy(root, NULL, n);
+            (void)xml_insert_copy(root, nullptr, n);
         }
     }
     record_tidy(h);

@@ -2,8 +2,8 @@
 #ifndef OCF_AWS_HISTORY_RECORD_H
 #define OCF_AWS_HISTORY_RECORD_H
 
-#include "check/finding.h"
-#include "check/snapshot.h"
+#include "cluster/cib.h"
+#include "findings/finding.h"
 #include "history/history.h"
 
 #include <time.h>
@@ -25,8 +25,10 @@
  * transition.
  */
 
+#define RECORD_ATTRIBUTE "aws-history"
+
 /* Each fencer notes its own time for a fencing, and lists it once for each client that asked. */
-#define RECORD_SAME_FENCING_MS 5000
+constexpr int RECORD_SAME_FENCING_MS = 5000;
 
 /* A fencer relays a request to fence its own node, and is then recorded in place of the client. */
 #define RECORD_RELAY "pacemaker-fenced"
@@ -39,7 +41,7 @@
     "node_state[@join='member'][lrm/*/*[@type='instance-health']"                                  \
     "[not(*[@id=concat(../@id,'_last_0')][@operation='stop'])]/*[@interval > 0]]"
 
-#define RECORD_ID_SIZE 17
+constexpr int RECORD_ID_SIZE = 17;
 
 /*! \brief Return <history>, which is created if \p h is empty. */
 const struct xml_node *record_root(struct history *h);
@@ -53,7 +55,7 @@ void record_tidy(struct history *h);
 /*! \brief Set attributes from names and values. An empty value sets no new attribute. */
 const struct xml_node *record_set(const struct xml_node *n, const char *const *pairs);
 
-#define RECORD_SET(n, ...)            record_set((n), (const char *const[]){__VA_ARGS__, NULL})
+#define RECORD_SET(n, ...)            record_set((n), (const char *const[]){__VA_ARGS__, nullptr})
 #define RECORD_ADD(parent, name, ...) RECORD_SET(xml_add_element((parent), (name)), __VA_ARGS__)
 
 /*! \brief Remove the elements at an XPath. */
@@ -69,6 +71,6 @@ record_ms(struct timespec t)
 const char *record_id(const char *const *texts, char ret[RECORD_ID_SIZE]);
 
 #define RECORD_ID(...)                                                                             \
-    record_id((const char *const[]){__VA_ARGS__, NULL}, (char[RECORD_ID_SIZE]){""})
+    record_id((const char *const[]){__VA_ARGS__, nullptr}, (char[RECORD_ID_SIZE]){""})
 
 #endif

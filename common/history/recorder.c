@@ -19,10 +19,10 @@
 #include <sys/stat.h>
 
 /* Further inputs wait for the next run. */
-#define REPLAY_MS 2000
+constexpr int REPLAY_MS = 2000;
 
 /* A fencer may learn of a fencing later than it happened. */
-#define LATE_FENCING_MS 60000
+constexpr int LATE_FENCING_MS = 60000;
 
 struct input {
     char name[NAME_MAX + 1];
@@ -67,14 +67,14 @@ list_inputs(struct series *s, uint64_t after_ms, uint64_t until_ms)
     DIR *directory = opendir(RECORDER_INPUTS);
     bool has_any = false;
 
-    if (directory == NULL) {
+    if (directory == nullptr) {
         return false;
     }
-    for (const struct dirent *file = NULL; (file = readdir(directory)) != NULL;) {
-        struct input input = {0};
+    for (const struct dirent *file = nullptr; (file = readdir(directory)) != nullptr;) {
+        struct input input = {};
         struct stat about;
 
-        if (text_begins_with(file->d_name, "pe-") && strstr(file->d_name, ".bz2") != NULL &&
+        if (text_begins_with(file->d_name, "pe-") && strstr(file->d_name, ".bz2") != nullptr &&
             fstatat(dirfd(directory), file->d_name, &about, AT_SYMLINK_NOFOLLOW) == 0 &&
             S_ISREG(about.st_mode)) {
             has_any = true;
@@ -86,7 +86,7 @@ list_inputs(struct series *s, uint64_t after_ms, uint64_t until_ms)
         }
     }
     (void)closedir(directory);
-    if (s->inputs != NULL) {
+    if (s->inputs != nullptr) {
         qsort(s->inputs, s->n_inputs, sizeof(*s->inputs), input_order);
     }
     return has_any;
@@ -109,12 +109,12 @@ static int
 list_fencings(struct series *s, uint64_t after_ms, struct deadline d, struct err *e)
 {
     static const char *const argv[] = {"stonith_admin", "--history=*", "--verbose",
-                                       "--output-as=xml", NULL};
-    OCF_FREE const struct xml_node **all = NULL;
+                                       "--output-as=xml", nullptr};
+    OCF_FREE const struct xml_node **all = nullptr;
 
     TRY(cib_ask_xml(argv, d, &s->fencer, e));
-    all = xml_select_all(xml_root(s->fencer, NULL), "list/*[@status='success'][@action!='on']");
-    for (size_t i = 0; all[i] != NULL; i++) {
+    all = xml_select_all(xml_root(s->fencer, nullptr), "list/*[@status='success'][@action!='on']");
+    for (size_t i = 0; all[i] != nullptr; i++) {
         const char *client = cib_attribute(all[i], "client");
         bool is_confirmed = cib_is(all[i], "delegate", "a human");
         bool is_relayed = text_begins_with(client, RECORD_RELAY);
@@ -134,7 +134,7 @@ list_fencings(struct series *s, uint64_t after_ms, struct deadline d, struct err
             ARRAY_PUSH(&s->fencings, &s->n_fencings, &f);
         }
     }
-    if (s->fencings != NULL) {
+    if (s->fencings != nullptr) {
         qsort(s->fencings, s->n_fencings, sizeof(*s->fencings), fencing_order);
     }
     return 0;
@@ -153,12 +153,12 @@ static uint64_t
 read_silence_ms(struct deadline d)
 {
     static const char *const argv[] = {"corosync-cmapctl", "-g", "runtime.config.totem.token",
-                                       "runtime.config.totem.consensus", NULL};
+                                       "runtime.config.totem.consensus", nullptr};
     OCF_BUF struct buf output = BUF_INIT(NODE_ATTRIBUTE_MAX);
-    char *rest = cib_ask(argv, d, &output, NULL) < 0 ? NULL : output.data;
+    char *rest = cib_ask(argv, d, &output, nullptr) < 0 ? nullptr : output.data;
     uint64_t sum_ms = 0;
 
-    while (rest != NULL) {
+    while (rest != nullptr) {
         uint64_t ms = 0;
 
         sum_ms += parse_number(strsep(&rest, " \n"), &ms) ? ms : 0;
@@ -170,8 +170,8 @@ read_silence_ms(struct deadline d)
 static uint64_t
 read_ring_ms(void)
 {
-    OCF_CLEANUP(globfree) glob_t files = {0};
-    size_t n = glob("/var/lib/corosync/ringid_*", 0, NULL, &files) == 0 ? files.gl_pathc : 0;
+    OCF_CLEANUP(globfree) glob_t files = {};
+    size_t n = glob("/var/lib/corosync/ringid_*", 0, nullptr, &files) == 0 ? files.gl_pathc : 0;
     uint64_t at_ms = 0;
 
     for (size_t i = 0; i < n; i++) {
@@ -191,14 +191,14 @@ observe(struct series *s, const struct cib *c, uint64_t at_ms, struct deadline d
         troubles_note_fencing(s->state, &s->fencings[s->n_noted]);
     }
     if (s->sight.silence_ms == 0 &&
-        xml_select(c->status, "*[@in_ccm='false' or @in_ccm='0']") != NULL) {
+        xml_select(c->status, "*[@in_ccm='false' or @in_ccm='0']") != nullptr) {
         s->sight.silence_ms = read_silence_ms(d);
         s->sight.ring_ms = read_ring_ms();
     }
     s->sight.cib = c;
     s->sight.at_ms = at_ms;
     observe_cib(s->state, &s->sight);
-    s->sight.cib = NULL;
+    s->sight.cib = nullptr;
 }
 
 /* Returns false if inputs are left. */
@@ -209,9 +209,9 @@ replay(struct series *s, struct deadline d)
 
     s->sight.is_input = s->sight.is_gapless = true;
     for (size_t i = 0; i < s->n_inputs; i++) {
-        OCF_CIB struct cib c = {0};
+        OCF_CIB struct cib c = {};
         char path[sizeof(RECORDER_INPUTS) + NAME_MAX + 1];
-        struct err e = {0};
+        struct err e = {};
         int rc = 0;
 
         (void)snprintf(path, sizeof(path), RECORDER_INPUTS "/%s", s->inputs[i].name);
@@ -279,8 +279,8 @@ fill_gap(struct history *own, uint64_t until_ms, uint64_t now_ms, struct deadlin
     OCF_CLEANUP(series_done) struct series s = {.state = xml_find(record_root(own), "state")};
     uint64_t cursor_ms = cib_number(s.state, "cursor");
 
-    if (s.state == NULL || cursor_ms >= until_ms || !list_inputs(&s, cursor_ms, now_ms) ||
-        s.inputs == NULL || s.inputs[0].at_ms > until_ms) {
+    if (s.state == nullptr || cursor_ms >= until_ms || !list_inputs(&s, cursor_ms, now_ms) ||
+        s.inputs == nullptr || s.inputs[0].at_ms > until_ms) {
         return 0;
     }
     TRY(ask_cluster(&s, cursor_ms, d, e));
@@ -309,10 +309,10 @@ static int
 gather(struct run *r, struct deadline d, struct err *e)
 {
     OCF_BUF struct buf text = BUF_INIT(CIB_OUTPUT_MAX);
-    OCF_HISTORY struct history own = {0};
-    const struct xml_node *theirs = NULL;
-    const struct xml_node *ours = NULL;
-    struct err damage = {0};
+    OCF_HISTORY struct history own = {};
+    const struct xml_node *theirs = nullptr;
+    const struct xml_node *ours = nullptr;
+    struct err damage = {};
     int rc = store_fetch(d, &r->history, e);
 
     TRY(rc == -ERR_MALFORMED ? 0 : rc);
@@ -325,13 +325,13 @@ gather(struct run *r, struct deadline d, struct err *e)
     ours = xml_find(record_root(&own), "state");
     rc = fill_gap(&own, cib_number(theirs, "cursor"), r->live.at_ms, d, e);
     TRY(rc);
-    if (rc == 0 && ours != NULL) {
+    if (rc == 0 && ours != nullptr) {
         troubles_explain_fencing(ours, record_root(&r->history));
     }
     /* A node that was away for a moment may have recorded without knowing that it is to be fenced.
      */
     if (r->is_recorder && xml_select(ours, "trouble[not(@fenced)][@node='%s']",
-                                     cib_attribute(theirs, "by")) != NULL) {
+                                     cib_attribute(theirs, "by")) != nullptr) {
         RECORD_SET(ours, "version", NUMBER(cib_number(theirs, "version") + 1), "by", r->node);
     }
     record_tidy(&own);
@@ -361,40 +361,40 @@ share(struct run *r, struct deadline d, struct err *e)
 int
 recorder_run(const char *node, bool is_first, int clock_fd, struct deadline d, struct err *e)
 {
-    OCF_CIB struct cib c = {0};
+    OCF_CIB struct cib c = {};
     OCF_CLEANUP(run_done)
     struct run r = {.node = node,
                     .live = {.cib = &c},
                     .published = BUF_INIT(NODE_DATA_MAX),
                     .saved = BUF_INIT(NODE_DATA_MAX)};
-    const struct xml_node *root = NULL;
-    const struct xml_node *dc = NULL;
+    const struct xml_node *root = nullptr;
+    const struct xml_node *dc = nullptr;
     struct stat now;
     int rc = 0;
 
     TRY(cib_read_all(d, &c, e));
     /* The times of files lag behind clock_gettime(), so an input could slip between two runs. */
-    if (futimens(clock_fd, NULL) < 0 || fstat(clock_fd, &now) < 0) {
+    if (futimens(clock_fd, nullptr) < 0 || fstat(clock_fd, &now) < 0) {
         return err_set(e, ERR_SYSTEM, "cannot set the time of a file: %s", strerror(errno));
     }
     dc = xml_select(c.status, RECORD_KEEPERS "[@id=/cib/@dc-uuid]");
-    r.is_recorder =
-        !is_first && cib_is(dc != NULL ? dc : xml_select(c.status, RECORD_KEEPERS), "uname", node);
+    r.is_recorder = !is_first && cib_is(dc != nullptr ? dc : xml_select(c.status, RECORD_KEEPERS),
+                                        "uname", node);
     r.live.at_ms = record_ms(now.st_mtim);
-    r.live.is_gapless = dc != NULL;
+    r.live.is_gapless = dc != nullptr;
     rc = gather(&r, d, e);
     if (rc != 0) {
         return rc;
     }
     root = record_root(&r.history);
-    if (xml_find(root, "state") == NULL) {
+    if (xml_find(root, "state") == nullptr) {
         /* Any state that another node still has on its disk is later than version 1. */
         observe_cib(RECORD_ADD(root, "state", "version", "1", "cursor", NUMBER(r.live.at_ms)),
                     &r.live);
     } else if (r.is_recorder) {
         rc = catch_up(&r.history, node, &r.live, d, e);
     }
-    if (rc == 0 && xml_select(root, "state/trouble | state/*/open[@since]") != NULL) {
+    if (rc == 0 && xml_select(root, "state/trouble | state/*/open[@since]") != nullptr) {
         rc = 1;
     }
     troubles_explain_services(record_root(&r.history));

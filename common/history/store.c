@@ -24,13 +24,12 @@ struct fetching {
 };
 
 static void
-take_copy(void *arg, const char *node, const char *value)
+take_copy(void *arg, const char *, const char *value)
 {
     struct fetching *f = arg;
 
-    (void)node;
     f->has_copy = true;
-    f->has_intact_copy = record_merge(f->history, value, NULL) == 0 || f->has_intact_copy;
+    f->has_intact_copy = record_merge(f->history, value, nullptr) == 0 || f->has_intact_copy;
 }
 
 int
@@ -53,7 +52,7 @@ store_publish(const struct cib *c, const char *node, const char *name, const cha
         xml_select(c->status, "node_state[@join='member'][@uname!='%s']", node);
 
     TRY(node_attribute_set_private(node, name, text, d, e));
-    return other == NULL
+    return other == nullptr
                ? 0
                : node_attribute_set_private(cib_attribute(other, "uname"), name, text, d, e);
 }
@@ -97,9 +96,9 @@ history_read(struct deadline d, struct history *ret, struct err *e)
     OCF_BUF struct buf text = BUF_INIT(NODE_DATA_MAX);
     int rc = 0;
 
-    *ret = (struct history){0};
+    *ret = (struct history){};
     rc = store_fetch(d, ret, e);
-    if (rc == 0 && ret->document != NULL) {
+    if (rc == 0 && ret->document != nullptr) {
         return 0;
     }
     TRY(store_load(&text, e));
@@ -109,16 +108,16 @@ history_read(struct deadline d, struct history *ret, struct err *e)
 /* --- announcements --- */
 
 static void
-take_verbs(void *arg, const char *node, const char *value)
+take_verbs(void *arg, const char *, const char *value)
 {
     const struct xml_node *parent = *(const struct xml_node **)arg;
-    OCF_XML struct xml_document *x = NULL;
+    OCF_XML struct xml_document *x = nullptr;
 
-    (void)node;
-    if (xml_parse(value, strlen(value), &x, NULL) < 0) {
+    if (xml_parse(value, strlen(value), &x, nullptr) < 0) {
         return;
     }
-    for (const struct xml_node *n = xml_first(xml_root(x, NULL)); n != NULL; n = xml_next(n)) {
+    for (const struct xml_node *n = xml_first(xml_root(x, nullptr)); n != nullptr;
+         n = xml_next(n)) {
         const struct xml_node *next =
             xml_select(parent, "verb[@at >= %s]", NUMBER(cib_number(n, "at")));
 
@@ -138,25 +137,25 @@ static void
 find_user(char ret[NODE_ATTRIBUTE_MAX])
 {
     const char *name = getenv("SUDO_USER");
-    const struct passwd *user = NULL;
+    const struct passwd *user = nullptr;
 
-    if (name == NULL || name[0] == '\0') {
+    if (name == nullptr || name[0] == '\0') {
         user = getpwuid(getuid());
-        name = user == NULL ? NULL : user->pw_name;
+        name = user == nullptr ? nullptr : user->pw_name;
     }
-    text_one_line(name == NULL ? NUMBER(getuid()) : name, ret, NODE_ATTRIBUTE_MAX);
+    text_one_line(name == nullptr ? NUMBER(getuid()) : name, ret, NODE_ATTRIBUTE_MAX);
 }
 
 int
 history_announce(const char *verb, const char *subject, struct deadline d, struct err *e)
 {
     OCF_BUF struct buf text = BUF_INIT(NODE_DATA_MAX);
-    OCF_HISTORY struct history verbs = {0};
-    OCF_CIB struct cib c = {0};
+    OCF_HISTORY struct history verbs = {};
+    OCF_CIB struct cib c = {};
     const struct xml_node *root = record_root(&verbs);
     char node[NODE_ATTRIBUTE_MAX];
     char user[NODE_ATTRIBUTE_MAX];
-    struct timespec now = {0};
+    struct timespec now = {};
 
     find_user(user);
     TRY(node_own_name(d, node, e));

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Show an event. docs/operate/history.md describes the JSON: add to it, but change nothing. */
 #include "base/json_text.h"
-#include "check/finding_text.h"
+#include "findings/finding_text.h"
 #include "history/record.h"
 
 #include <inttypes.h>
@@ -9,7 +9,7 @@
 #define INDENT "    "
 
 /* The rest of an event's time is shown as a step from this length on. */
-#define REST_MS 100
+constexpr int REST_MS = 100;
 
 /* {NAME} stands for an attribute, and {what} for the service or its part. The last phrase of a
  * table is for any other id. */
@@ -31,7 +31,7 @@ static const struct phrase headlines[] = {
     {"stop", {"{what} was stopped on {from}", "{what} を {from} で停止しました"}},
     {"start", {"{what} was started on {to}", "{what} を {to} で起動しました"}},
     {"fencing", {"{from} was fenced", "{from} をフェンシングしました"}},
-    {NULL, {"{what}: {kind}", "{what}: {kind}"}},
+    {nullptr, {"{what}: {kind}", "{what}: {kind}"}},
 };
 
 static const struct phrase causes[] = {
@@ -65,7 +65,7 @@ static const struct phrase causes[] = {
     {"disabled", {"an operator disabled or restarted it", "管理者による無効化または再起動"}},
     {"ticket", {"the cluster had no ticket for it", "チケットの喪失"}},
     {"enabled", {"it was enabled, or got its ticket", "有効化またはチケットの付与"}},
-    {NULL, {"{id}", "{id}"}},
+    {nullptr, {"{id}", "{id}"}},
 };
 
 static const struct phrase steps[] = {
@@ -76,13 +76,13 @@ static const struct phrase steps[] = {
     {"start", {"start {resource}", "{resource} の起動"}},
     {"demote", {"demote {resource}", "{resource} の降格"}},
     {"promote", {"promote {resource}", "{resource} の昇格"}},
-    {NULL, {"{name}", "{name}"}},
+    {nullptr, {"{name}", "{name}"}},
 };
 
 static const struct phrase outages[] = {
     {"at-most", {"; outage up to ", "。停止時間は最大 "}},
     {"at-least", {"; outage at least ", "。停止時間は少なくとも "}},
-    {NULL, {"; outage ", "。停止時間は "}},
+    {nullptr, {"; outage ", "。停止時間は "}},
 };
 
 static void
@@ -106,15 +106,15 @@ static void
 add_phrase(const struct phrase *p, const char *id, const struct xml_node *n, enum language language,
            struct buf *ret)
 {
-    OCF_FREE char *text = NULL;
+    OCF_FREE char *text = nullptr;
 
-    while (p->id != NULL && strcmp(p->id, id) != 0) {
+    while (p->id != nullptr && strcmp(p->id, id) != 0) {
         p++;
     }
     text = must_have(strdup(p->text[language]));
-    for (char *rest = text; rest != NULL;) {
+    for (char *rest = text; rest != nullptr;) {
         buf_adds(ret, strsep(&rest, "{"));
-        if (rest != NULL) {
+        if (rest != nullptr) {
             add_value(n, strsep(&rest, "}"), language, ret);
         }
     }
@@ -152,7 +152,7 @@ add_past_cause(const struct xml_node *cause, enum language language, struct buf 
     const char *detail = cib_attribute(cause, "detail");
 
     add_cause(cause, language, ret);
-    if (strstr(detail, "; ") != NULL || strstr(detail, ": aws ") != NULL) {
+    if (strstr(detail, "; ") != nullptr || strstr(detail, ": aws ") != nullptr) {
         buf_adds(ret, say(language, " (reported at that time; ocf-aws status shows what to do now)",
                           " (当時のメッセージ。現在必要な対処は ocf-aws status で確認)"));
     }
@@ -163,7 +163,7 @@ rest_ms(const struct history_event *event)
 {
     uint64_t left_ms = event->ended_ms - event->began_ms;
 
-    for (const struct xml_node *n = xml_first(event->element); n != NULL; n = xml_next(n)) {
+    for (const struct xml_node *n = xml_first(event->element); n != nullptr; n = xml_next(n)) {
         left_ms = left_ms > cib_number(n, "ms") ? left_ms - cib_number(n, "ms") : 0;
     }
     return left_ms;
@@ -172,7 +172,7 @@ rest_ms(const struct history_event *event)
 void
 history_headline(const struct history_event *event, enum language language, struct buf *ret)
 {
-    bool has_returned = xml_select(event->element, "self::*[@tried][@from=@to]") != NULL;
+    bool has_returned = xml_select(event->element, "self::*[@tried][@from=@to]") != nullptr;
 
     add_phrase(headlines, has_returned ? "returned" : event->kind, event->element, language, ret);
 }
@@ -183,7 +183,7 @@ add_steps(const struct history_event *event, enum language language, struct buf 
     OCF_FREE const struct xml_node **all = xml_select_all(event->element, "step");
     const char *unit = say(language, " s", " 秒");
 
-    for (size_t i = 0; all[i] != NULL; i++) {
+    for (size_t i = 0; all[i] != nullptr; i++) {
         const char *node = cib_attribute(all[i], "node");
 
         if (i > 0 && cib_is(all[i - 1], "node", node)) {
@@ -195,7 +195,7 @@ add_steps(const struct history_event *event, enum language language, struct buf 
         buf_adds(ret, " ");
         add_seconds(cib_number(all[i], "ms"), unit, ret);
     }
-    if (all[0] != NULL && rest_ms(event) >= REST_MS) {
+    if (all[0] != nullptr && rest_ms(event) >= REST_MS) {
         BUF_CAT(ret, "\n" INDENT, say(language, "between the steps: ", "その他の待ち時間: "));
         add_seconds(rest_ms(event), unit, ret);
     }
@@ -209,7 +209,7 @@ history_text(const struct history_event *event, enum language language, struct b
     char began[64] = "";
     struct tm local;
 
-    if (localtime_r(&began_s, &local) != NULL) {
+    if (localtime_r(&began_s, &local) != nullptr) {
         (void)strftime(began, sizeof(began), "%Y-%m-%d %H:%M:%S %Z", &local);
     }
     BUF_CAT(ret, began, "  ");
@@ -222,7 +222,7 @@ history_text(const struct history_event *event, enum language language, struct b
     }
     BUF_CAT(ret, "\n" INDENT, say(language, "cause: ", "原因: "));
     add_past_cause(xml_find(n, "cause"), language, ret);
-    if (xml_find(n, "setback") != NULL) {
+    if (xml_find(n, "setback") != nullptr) {
         BUF_CAT(ret, "\n" INDENT, say(language, "then: ", "途中の障害: "));
         add_past_cause(xml_find(n, "setback/cause"), language, ret);
     }
@@ -235,12 +235,13 @@ history_text(const struct history_event *event, enum language language, struct b
 static void
 add_attributes(struct buf *b, const struct xml_node *n, const char *const *names)
 {
-    for (; *names != NULL; names++) {
+    for (; *names != nullptr; names++) {
         json_add_text(b, *names, cib_attribute(n, *names));
     }
 }
 
-#define ADD_ATTRIBUTES(b, n, ...) add_attributes((b), (n), (const char *const[]){__VA_ARGS__, NULL})
+#define ADD_ATTRIBUTES(b, n, ...)                                                                  \
+    add_attributes((b), (n), (const char *const[]){__VA_ARGS__, nullptr})
 
 static void
 add_json_seconds(struct buf *b, const char *key, uint64_t ms)
@@ -256,7 +257,7 @@ add_json_cause(struct buf *b, const char *key, const struct xml_node *cause, enu
 
     add_cause(cause, language, &text);
     json_begin(b, key, "{");
-    json_add_text(b, "id", cause == NULL ? "unknown" : cib_attribute(cause, "id"));
+    json_add_text(b, "id", cause == nullptr ? "unknown" : cib_attribute(cause, "id"));
     ADD_ATTRIBUTES(b, cause, "node", "subject", "action", "user");
     json_add_text(b, "text", buf_str(&text));
     buf_adds(b, "}");
@@ -282,14 +283,14 @@ history_json(const struct history_event *event, enum language language, struct b
     }
     json_add_text(ret, "outage_is", cib_attribute(n, "outage"));
     add_json_cause(ret, "cause", xml_find(n, "cause"), language);
-    if (xml_find(n, "setback") == NULL) {
+    if (xml_find(n, "setback") == nullptr) {
         json_add_text(ret, "setback", "");
     } else {
         add_json_cause(ret, "setback", xml_find(n, "setback/cause"), language);
     }
     json_begin(ret, "steps", "[");
-    for (size_t i = 0; all[i] != NULL; i++) {
-        json_begin(ret, NULL, "{");
+    for (size_t i = 0; all[i] != nullptr; i++) {
+        json_begin(ret, nullptr, "{");
         ADD_ATTRIBUTES(ret, all[i], "name", "resource", "node");
         add_json_seconds(ret, "seconds", cib_number(all[i], "ms"));
         buf_adds(ret, "}");

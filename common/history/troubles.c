@@ -14,10 +14,10 @@
     "and ../@id=//primitive[operations/op/@on-fail='fence']/@id]"
 
 /* Pacemaker may note that the controller of a lost node is gone before it notes the loss. */
-#define SAME_LOSS_MS 2000
+constexpr int SAME_LOSS_MS = 2000;
 
 /* The scheduler runs within this time after the last action of a transition. */
-#define NEXT_INPUT_MS 3000
+constexpr int NEXT_INPUT_MS = 3000;
 
 static const struct xml_node *
 trouble_of(const struct xml_node *parent, const char *node)
@@ -39,9 +39,9 @@ note_wait(const struct xml_node *trouble, const struct sight *now)
     OCF_FREE const struct xml_node **ops =
         xml_select_all(now->cib->status, "*/lrm/*/*/*[@interval=0][@last-rc-change <= %s]",
                        NUMBER(at_ms / MS_PER_S));
-    const struct xml_node *last = NULL;
+    const struct xml_node *last = nullptr;
 
-    for (size_t i = 0; ops[i] != NULL; i++) {
+    for (size_t i = 0; ops[i] != nullptr; i++) {
         last = end_of(ops[i]) > end_of(last) ? ops[i] : last;
     }
     if (end_of(last) >= at_ms + MS_PER_S && end_of(last) <= now->at_ms &&
@@ -59,21 +59,22 @@ observe_node(const struct xml_node *state, const struct xml_node *n, const struc
     const char *node = cib_attribute(n, "uname");
     const struct xml_node *trouble = trouble_of(state, node);
     const struct xml_node *failure = xml_select(n, FATAL_FAILURE);
-    bool is_lost = xml_select(n, IS_LOST) != NULL;
+    bool is_lost = xml_select(n, IS_LOST) != nullptr;
 
-    if (!is_lost && failure == NULL && xml_select(n, HAS_CRASHED) == NULL) {
+    if (!is_lost && failure == nullptr && xml_select(n, HAS_CRASHED) == nullptr) {
         /* A node that comes back in the middle of a transition is still fenced. */
-        bool is_spared = (now->is_input || !now->is_gapless) && xml_select(n, IS_SETTLED) != NULL;
+        bool is_spared =
+            (now->is_input || !now->is_gapless) && xml_select(n, IS_SETTLED) != nullptr;
 
-        if (trouble != NULL && (is_spared || cib_number(trouble, "fenced") > 0)) {
+        if (trouble != nullptr && (is_spared || cib_number(trouble, "fenced") > 0)) {
             xml_remove(trouble);
         }
         return;
     }
-    if (trouble == NULL) {
+    if (trouble == nullptr) {
         trouble = RECORD_ADD(state, "trouble", "node", node, "at", NUMBER(now->at_ms), "timed",
                              now->is_gapless ? "1" : "");
-        if (failure != NULL) {
+        if (failure != nullptr) {
             causes_add_failure(trouble, node, failure);
             /* The successor of a DC sees the failure only when that DC is gone. */
             if (is_lost) {
@@ -92,7 +93,7 @@ observe_node(const struct xml_node *state, const struct xml_node *n, const struc
             RECORD_SET(trouble, "at", NUMBER(now->ring_ms), "timed", "1");
         }
     }
-    if (now->is_input && xml_select(trouble, "self::*[@planned or @fenced]") == NULL) {
+    if (now->is_input && xml_select(trouble, "self::*[@planned or @fenced]") == nullptr) {
         note_wait(trouble, now);
     }
 }
@@ -101,14 +102,15 @@ void
 troubles_observe(const struct xml_node *state, const struct sight *now)
 {
     OCF_FREE const struct xml_node **nodes = xml_select_all(now->cib->status, "node_state[@uname]");
-    OCF_FREE const struct xml_node **all = NULL;
+    OCF_FREE const struct xml_node **all = nullptr;
 
-    for (size_t i = 0; nodes[i] != NULL; i++) {
+    for (size_t i = 0; nodes[i] != nullptr; i++) {
         observe_node(state, nodes[i], now);
     }
     all = xml_select_all(state, "trouble");
-    for (size_t i = 0; all[i] != NULL; i++) {
-        if (xml_select(now->cib->status, "*[@uname='%s']", cib_attribute(all[i], "node")) == NULL) {
+    for (size_t i = 0; all[i] != nullptr; i++) {
+        if (xml_select(now->cib->status, "*[@uname='%s']", cib_attribute(all[i], "node")) ==
+            nullptr) {
             xml_remove(all[i]);
         }
     }
@@ -120,14 +122,14 @@ troubles_attach(const struct xml_node *state, const struct xml_node *service)
     const struct xml_node *open = xml_find(service, "open");
     OCF_FREE const struct xml_node **all = xml_select_all(state, "trouble");
 
-    for (size_t i = 0; open != NULL && all[i] != NULL; i++) {
+    for (size_t i = 0; open != nullptr && all[i] != nullptr; i++) {
         const char *node = cib_attribute(all[i], "node");
         const struct xml_node *old = trouble_of(open, node);
 
         if (cib_number(old, "fenced") == 0 &&
-            xml_select(service, "(. | open/op)[@node='%s']", node) != NULL) {
+            xml_select(service, "(. | open/op)[@node='%s']", node) != nullptr) {
             (void)xml_insert_copy(open, old, all[i]);
-            if (old != NULL) {
+            if (old != nullptr) {
                 xml_remove(old);
             }
         }
@@ -146,8 +148,8 @@ troubles_add_steps(const struct xml_node *trouble, const struct xml_node *event)
         RECORD_ADD(event, "step", "name", "detect", "node", node, "ms",
                    cib_attribute(trouble, "silence"));
     }
-    if (wait != NULL) {
-        (void)xml_insert_copy(event, NULL, wait);
+    if (wait != nullptr) {
+        (void)xml_insert_copy(event, nullptr, wait);
     }
     if (cib_is(trouble, "timed", "1") && fenced_ms > at_ms) {
         RECORD_ADD(event, "step", "name", "fence", "node", node, "ms", NUMBER(fenced_ms - at_ms));
@@ -159,23 +161,23 @@ troubles_note_fencing(const struct xml_node *state, const struct fencing *f)
 {
     OCF_FREE const struct xml_node **services = xml_select_all(state, "service");
     const struct xml_node *root = xml_parent(state);
-    const struct xml_node *trouble = NULL;
-    const struct xml_node *event = NULL;
+    const struct xml_node *trouble = nullptr;
+    const struct xml_node *event = nullptr;
 
     if (xml_select(root, "event[@kind='fencing'][@from='%s'][@ended + %d > %s][@ended - %d < %s]",
                    f->target, RECORD_SAME_FENCING_MS, NUMBER(f->at_ms), RECORD_SAME_FENCING_MS,
-                   NUMBER(f->at_ms)) != NULL) {
+                   NUMBER(f->at_ms)) != nullptr) {
         return;
     }
     trouble = trouble_of(state, f->target);
     if (cib_number(trouble, "fenced") > 0) {
         xml_remove(OCF_STEAL(trouble));
     }
-    if (trouble == NULL) {
+    if (trouble == nullptr) {
         trouble = RECORD_ADD(state, "trouble", "node", f->target, "at", NUMBER(f->at_ms));
     }
     if (f->requester[0] != '\0' && (strcmp(f->requester, RECORD_RELAY) != 0 ||
-                                    xml_select(trouble, "cause[@action]") == NULL)) {
+                                    xml_select(trouble, "cause[@action]") == nullptr)) {
         record_remove(trouble, "cause");
         RECORD_ADD(trouble, "cause", "id", "fencing-requested", "node", f->target, "subject",
                    f->requester, "origin", f->origin);
@@ -186,13 +188,13 @@ troubles_note_fencing(const struct xml_node *state, const struct fencing *f)
         "from", f->target, "by", f->executor, "began",
         NUMBER(MIN(cib_number(trouble, "at") - cib_number(trouble, "silence"), f->at_ms)), "ended",
         NUMBER(f->at_ms));
-    if (xml_find(trouble, "cause") != NULL) {
-        (void)xml_insert_copy(event, NULL, xml_find(trouble, "cause"));
+    if (xml_find(trouble, "cause") != nullptr) {
+        (void)xml_insert_copy(event, nullptr, xml_find(trouble, "cause"));
     } else {
         RECORD_ADD(trouble, "cause", "id", "node-fenced", "node", f->target);
     }
     troubles_add_steps(trouble, event);
-    for (size_t i = 0; services[i] != NULL; i++) {
+    for (size_t i = 0; services[i] != nullptr; i++) {
         troubles_attach(state, services[i]);
     }
 }
@@ -206,7 +208,7 @@ troubles_explain_fencing(const struct xml_node *state, const struct xml_node *sh
         shared, "event[@kind='fencing'][@from='%s'][@ended > %s][1][not(" RECORD_HAS_REASON ")]",
         node, NUMBER(cib_number(trouble, "at")));
 
-    if (event != NULL) {
+    if (event != nullptr) {
         troubles_note_fencing(state, &(struct fencing){node, cib_attribute(event, "by"), "", node,
                                                        cib_number(event, "ended")});
     }
@@ -218,24 +220,24 @@ troubles_explain_services(const struct xml_node *root)
     OCF_FREE const struct xml_node **all =
         xml_select_all(root, "event[@service][cause][not(" RECORD_HAS_REASON ")]");
 
-    for (size_t i = 0; all[i] != NULL; i++) {
+    for (size_t i = 0; all[i] != nullptr; i++) {
         const struct xml_node *fencing = xml_select(
             root, "event[@kind='fencing'][@from='%s'][cause/@action][@ended >= %s][@ended <= %s]",
             cib_attribute(all[i], "from"), NUMBER(cib_number(all[i], "began")),
             NUMBER(cib_number(all[i], "ended")));
         const struct xml_node *step = xml_select(fencing, "step[@name='fence']");
 
-        if (fencing == NULL) {
+        if (fencing == nullptr) {
             continue;
         }
         record_remove(all[i], "cause | step[@name='detect' or @name='fence']");
         RECORD_SET(all[i], "began", cib_attribute(fencing, "began"));
-        if (step != NULL) {
+        if (step != nullptr) {
             (void)xml_insert_copy(all[i], xml_first(all[i]), step);
         }
         (void)xml_insert_copy(all[i], xml_first(all[i]), xml_find(fencing, "cause"));
-        if (step != NULL && !cib_is(all[i], "to", "") &&
-            xml_select(fencing, "cause[@action='stop']") != NULL) {
+        if (step != nullptr && !cib_is(all[i], "to", "") &&
+            xml_select(fencing, "cause[@action='stop']") != nullptr) {
             RECORD_SET(all[i], "outage", "at-most");
         }
     }

@@ -103,8 +103,8 @@ void ocf_print_findings(const struct ocf_ctx *ctx);
  * An answer from AWS that lacks an object, such as a route, may just be out of date. The agent then
  * reads the object again, up to OCF_CONFIRM_TIMES times, with pauses of OCF_CONFIRM_MS.
  */
-#define OCF_CONFIRM_MS    2000
-#define OCF_CONFIRM_TIMES 3
+constexpr int OCF_CONFIRM_MS = 2000;
+constexpr int OCF_CONFIRM_TIMES = 3;
 
 /*! \brief Run the agent's probe. */
 void ocf_probe(struct ocf_ctx *ctx, struct ocf_probe *ret);
@@ -142,7 +142,7 @@ bool ocf_choose_strays(struct ocf_ctx *ctx, bool *ret);
 static inline void
 ocf_follow_connections(struct ocf_ctx *ctx)
 {
-    if (ctx->agent->follow_connections != NULL && ctx->operation != OCF_OP_RELOAD) {
+    if (ctx->agent->follow_connections != nullptr && ctx->operation != OCF_OP_RELOAD) {
         ctx->agent->follow_connections(ctx);
     }
 }

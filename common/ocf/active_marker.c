@@ -51,9 +51,9 @@ void
 active_marker_preflight(struct ocf_ctx *ctx)
 {
     OCF_FREE char *trial = ocf_key(ctx, TRIAL_KEY);
-    struct err e = {0};
+    struct err e = {};
 
-    if (active_marker_state(ctx, &(struct err){0}) == OCF_ACTIVE) {
+    if (active_marker_state(ctx, &(struct err){}) == OCF_ACTIVE) {
         return;
     }
     if (state_touch(&ctx->cache, trial, &e) < 0) {
@@ -66,7 +66,7 @@ void
 active_marker_remove(const struct ocf_ctx *ctx)
 {
     OCF_FREE char *key = ocf_key(ctx, KEY);
-    struct err e = {0};
+    struct err e = {};
 
     if (state_remove(&ctx->cache, key, &e) < 0) {
         ocf_warn(ctx, "stopped, but its state file remains", &e);

@@ -2,10 +2,10 @@
 #ifndef OCF_AWS_AGENT_H
 #define OCF_AWS_AGENT_H
 
+#include "aws/client.h"
 #include "aws/ec2.h"
-#include "check/finding.h"
-#include "ocf/client.h"
-#include "ocf/link.h"
+#include "findings/finding.h"
+#include "ocf/link_ops.h"
 #include "ocf/metadata.h"
 
 /*
@@ -240,7 +240,7 @@ void ocf_warn(const struct ocf_ctx *ctx, const char *prefix, const struct err *e
 void ocf_finding(const struct ocf_ctx *ctx, const char *const *words);
 
 /* OCF_FINDING(ctx, "id", "name", text, ...); see FINDING(). */
-#define OCF_FINDING(ctx, ...) ocf_finding((ctx), (const char *const[]){__VA_ARGS__, NULL})
+#define OCF_FINDING(ctx, ...) ocf_finding((ctx), (const char *const[]){__VA_ARGS__, nullptr})
 
 /*! \brief Report a check of preflight() that has passed. */
 void ocf_passed(const struct ocf_ctx *ctx, const char *format, ...) OCF_PRINTF(2, 3);

@@ -6,19 +6,21 @@
 #include "ocf/aws_params.h"
 
 /* The parameter metadata_url is defined as a macro, because two tables contain it. */
-#define METADATA_URL_ROW                                                                                         \
-    {                                                                                                            \
-        .name = "metadata_url", .type = PARAM_URL, .flags = PARAM_RELOADABLE,                                    \
-        .offset = offsetof(struct aws_params, client.metadata_url),                                              \
-        .shortdesc = {"Base URL of the instance metadata service",                                               \
-                      "インスタンスメタデータサービスのベース URL"},                                             \
-        .longdesc = {"Base URL of the instance metadata service (IMDS). Only IMDSv2 is used. "                   \
-                     "On nodes with only IPv6, set http://[fd00:ec2::254]. Default: "                            \
-                     "AWS_EC2_METADATA_SERVICE_ENDPOINT, else http://169.254.169.254.",                          \
-                     "インスタンスメタデータサービス (IMDS) のベース URL。IMDSv2 だけを"  \
-                     "使います。IPv6 のみのノードでは http://[fd00:ec2::254] を指定します。" \
-                     "省略時は AWS_EC2_METADATA_SERVICE_ENDPOINT、それも無ければ "                   \
-                     "http://169.254.169.254。"},                                                                \
+#define METADATA_URL_ROW                                                                           \
+    {                                                                                              \
+        .name = "metadata_url",                                                                    \
+        .type = PARAM_URL,                                                                         \
+        .flags = PARAM_RELOADABLE,                                                                 \
+        .offset = offsetof(struct aws_params, client.metadata_url),                                \
+        .shortdesc = {"Base URL of the instance metadata service",                                 \
+                      "インスタンスメタデータサービスのベース URL"},                               \
+        .longdesc = {"Base URL of the instance metadata service (IMDS). Only IMDSv2 is used. "     \
+                     "On nodes with only IPv6, set http://[fd00:ec2::254]. Default: "              \
+                     "AWS_EC2_METADATA_SERVICE_ENDPOINT, else http://169.254.169.254.",            \
+                     "インスタンスメタデータサービス (IMDS) のベース URL。IMDSv2 だけを"           \
+                     "使います。IPv6 のみのノードでは http://[fd00:ec2::254] を指定します。"       \
+                     "省略時は AWS_EC2_METADATA_SERVICE_ENDPOINT、それも無ければ "                 \
+                     "http://169.254.169.254。"},                                                  \
     }
 
 const struct param aws_params_rows[] = {
@@ -161,7 +163,7 @@ const struct param aws_params_rows[] = {
      .longdesc = {"Fail the monitor (1) after AWS has not answered for this time. 0 "
                   "disables the limit.",
                   "AWS がこの時間応答しなければ、監視を失敗 (1) にします。0 は無制限です。"}},
-    {0},
+    {},
 };
 
 const struct param aws_params_drift_rows[] = {
@@ -191,7 +193,7 @@ const struct param aws_params_drift_rows[] = {
           "すべてが別ノードを指す場合は、その"
           "ノードが引き継いだとみなし、修復しません。repair では、他のプログラムが削除した"
           "仮想 IP アドレスも、すべてがこのノードを指していれば付与し直します。"}},
-    {0},
+    {},
 };
 
 /* Linux allows at most 127 characters in an alternative name of an interface: ALTIFNAMSIZ - 1. */
@@ -205,7 +207,7 @@ const struct param aws_params_interface_rows[] = {
                   "Default: the primary interface.",
                   "このノードのネットワークインターフェイス。AWS ではその ENI を使います。"
                   "省略時はプライマリインターフェイス。"}},
-    {0},
+    {},
 };
 
-const struct param aws_params_metadata_rows[] = {METADATA_URL_ROW, {0}};
+const struct param aws_params_metadata_rows[] = {METADATA_URL_ROW, {}};

@@ -29,18 +29,18 @@ visit_thing(const struct ocf_ctx *ctx, const char *thing, bool takes)
     if (takes) {
         cache_put(&ctx->cache, buf_str(&key), own, strlen(own));
     }
-    return takes || holder.len == 0 || state_has(&ctx->cache, buf_str(&holder), NULL) <= 0;
+    return takes || holder.len == 0 || state_has(&ctx->cache, buf_str(&holder), nullptr) <= 0;
 }
 
 static bool
 visit_addresses(const struct ocf_ctx *ctx, const char *list, bool takes, struct buf *ret_own)
 {
     OCF_FREE char *words = must_have(strdup(list));
-    char *rest = NULL;
+    char *rest = nullptr;
     bool has_own = false;
 
-    for (const char *a = strtok_r(words, SEPARATORS, &rest); a != NULL;
-         a = strtok_r(NULL, SEPARATORS, &rest)) {
+    for (const char *a = strtok_r(words, SEPARATORS, &rest); a != nullptr;
+         a = strtok_r(nullptr, SEPARATORS, &rest)) {
         if (visit_thing(ctx, a, takes)) {
             BUF_CAT(ret_own, has_own ? " " : "", a);
             has_own = true;
@@ -60,11 +60,11 @@ visit_set(const struct ocf_ctx *ctx, const char *set, size_t len, bool takes, st
     for (struct param_walk w = {.table = ctx->agent->metadata.tables}; param_next(&w);) {
         const char *value = envz_get(set, len, w.variable);
 
-        if (value == NULL) {
+        if (value == nullptr) {
             continue;
         }
         BUF_CAT(ret_own, w.variable, "=");
-        if (w.p->type == PARAM_ADDRESSES && w.p->unique_group != NULL) {
+        if (w.p->type == PARAM_ADDRESSES && w.p->unique_group != nullptr) {
             has_addresses = true;
             has_own = visit_addresses(ctx, value, takes, ret_own);
         } else {

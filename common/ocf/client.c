@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Use the AWS client of an action until the deadline of the action. */
+#include "ocf/client.h"
 #include "ocf/agent.h"
 
 int

@@ -2,11 +2,9 @@
 #ifndef OCF_AWS_CLIENT_H
 #define OCF_AWS_CLIENT_H
 
-#include "aws/client.h"
+#include "ocf/agent.h"
 
 /* The functions of aws/client.h, with the client and the deadline of an action. */
-
-struct ocf_ctx;
 
 int ocf_ec2_instance(struct ocf_ctx *ctx, struct ec2_instance **ret, struct err *e) OCF_MUST_CHECK;
 int ocf_nic(struct ocf_ctx *ctx, const char *interface, struct instance_nic *ret,

@@ -6,16 +6,16 @@
 #include "cluster/cluster_copy.h"
 
 /* The id of the instance is usually cached, and IMDS answers within milliseconds. */
-#define IDENTIFY_MS 3000
+constexpr int IDENTIFY_MS = 3000;
 
 int
 ocf_refuse_in_copy(struct ocf_ctx *ctx, struct err *e)
 {
-    OCF_CLEANUP(cluster_nodes_done) struct cluster_nodes nodes = {0};
+    OCF_CLEANUP(cluster_nodes_done) struct cluster_nodes nodes = {};
     struct own_instance own;
-    struct err why = {0};
+    struct err why = {};
 
-    if (ctx->agent->links == NULL ||
+    if (ctx->agent->links == nullptr ||
         cluster_nodes_read(cib_deadline(ctx->deadline), &nodes, &why) < 0 ||
         !cluster_copy_has_records(&nodes)) {
         return 0;

@@ -8,13 +8,13 @@
  *   2. The scheduler would run the whole service on another node.
  *   3. This node has not given way lately. Its failure may expire before the others have tried.
  */
-#include "check/services.h"
 #include "cluster/resources.h"
 #include "cluster/simulation.h"
+#include "findings/services.h"
 #include "ocf/actions.h"
 
 #define GIVEN_WAY_KEY "given-way"
-#define GIVEN_WAY_MS  3600000
+constexpr int GIVEN_WAY_MS = 3600000;
 
 static bool
 has_begun_here(const struct cib *c, const struct service *s, const struct simulation *plan)
@@ -23,7 +23,7 @@ has_begun_here(const struct cib *c, const struct service *s, const struct simula
         const char *id = resource_id(s->members[i]);
 
         if (!resource_is_address(c, s->members[i]) &&
-            simulation_instance(plan->before, id, false, ocf_node()) != NULL) {
+            simulation_instance(plan->before, id, false, ocf_node()) != nullptr) {
             return true;
         }
     }
@@ -33,25 +33,25 @@ has_begun_here(const struct cib *c, const struct service *s, const struct simula
 static bool
 can_start_elsewhere(const struct ocf_ctx *ctx)
 {
-    OCF_CIB struct cib c = {0};
-    OCF_CLEANUP(services_done) struct services all = {0};
-    OCF_FINDINGS struct findings ignored = {0};
-    OCF_SIMULATION struct simulation plan = {0};
-    const struct service *s = NULL;
-    struct err e = {0};
+    OCF_CIB struct cib c = {};
+    OCF_CLEANUP(services_done) struct services all = {};
+    OCF_FINDINGS struct findings ignored = {};
+    OCF_SIMULATION struct simulation plan = {};
+    const struct service *s = nullptr;
+    struct err e = {};
 
     if (cib_read_all(cib_deadline(ctx->deadline), &c, &e) < 0) {
         return false;
     }
     services_find(&c, &all, &ignored);
     s = services_containing(&c, &all, ctx->instance);
-    if (s == NULL) {
+    if (s == nullptr) {
         return false;
     }
     simulation_ban(&c, ctx->instance, ocf_node());
     return simulation_run(&c, cib_deadline(ctx->deadline), &plan, &e) == 0 &&
-           !has_begun_here(&c, s, &plan) && service_runs_in(plan.after, s, NULL) &&
-           simulation_instance(plan.after, ctx->instance, false, ocf_node()) == NULL;
+           !has_begun_here(&c, s, &plan) && service_runs_in(plan.after, s, nullptr) &&
+           simulation_instance(plan.after, ctx->instance, false, ocf_node()) == nullptr;
 }
 
 bool

@@ -55,7 +55,7 @@
 
 #include <stdio.h>
 
-#define IMDS_HINT_MS 1000
+constexpr int IMDS_HINT_MS = 1000;
 
 /* --- reading --------------------------------------------------------------------------------- */
 
@@ -73,11 +73,11 @@ link_is_listed(const struct buf *list, const struct link *l)
 {
     OCF_BUF struct buf line = BUF_INIT(ERR_TEXT_MAX);
 
-    if (list == NULL || list->len == 0 || l->fit == LINK_RIGHT) {
+    if (list == nullptr || list->len == 0 || l->fit == LINK_RIGHT) {
         return false;
     }
     add_line(l, &line);
-    return strstr(buf_str(list), buf_str(&line)) != NULL;
+    return strstr(buf_str(list), buf_str(&line)) != nullptr;
 }
 
 void
@@ -103,7 +103,7 @@ link_clear(struct ocf_ctx *ctx)
         free(ctx->links.items[i].remedy);
     }
     free(ctx->links.items);
-    ctx->links = (struct links){0};
+    ctx->links = (struct links){};
 }
 
 int
@@ -146,7 +146,7 @@ enum ocf_state
 link_state(const struct ocf_ctx *ctx, struct err *why)
 {
     enum ocf_state state = OCF_INACTIVE;
-    const struct link *first = NULL;
+    const struct link *first = nullptr;
     size_t n_more = 0;
     bool is_any_usable = false;
 
@@ -162,12 +162,12 @@ link_state(const struct ocf_ctx *ctx, struct err *why)
         if (l->fit == LINK_RIGHT || l->is_left) {
             continue;
         }
-        n_more += first != NULL;
-        if (first == NULL || effect_of(l) > effect_of(first)) {
+        n_more += first != nullptr;
+        if (first == nullptr || effect_of(l) > effect_of(first)) {
             first = l;
         }
     }
-    if (first == NULL) {
+    if (first == nullptr) {
         return OCF_ACTIVE;
     }
     if (n_more == 0) {
@@ -176,13 +176,13 @@ link_state(const struct ocf_ctx *ctx, struct err *why)
         (void)err_set(why, ERR_NOT_FOUND, "%s (and %zu more problem%s)", first->text, n_more,
                       n_more > 1 ? "s" : "");
     }
-    if (first->region != NULL) {
+    if (first->region != nullptr) {
         (void)err_prefix(why, "%s", first->region);
     }
     /* If another node has taken over, do not advise the operator to correct the link. */
-    if (first->advice != NULL && (state == OCF_DEGRADED || first->fit != LINK_ELSEWHERE)) {
+    if (first->advice != nullptr && (state == OCF_DEGRADED || first->fit != LINK_ELSEWHERE)) {
         (void)err_advise(why, "%s", first->advice);
-    } else if (first->remedy != NULL) {
+    } else if (first->remedy != nullptr) {
         (void)err_advise(why, "%s", first->remedy);
     }
     why->clients = is_any_usable ? effect_of(first) : CLIENTS_LOST;
@@ -228,14 +228,14 @@ read_state(struct ocf_ctx *ctx, struct ocf_probe *p)
     enum ocf_state state = OCF_UNKNOWN;
     int shown = -ERR_NOT_FOUND;
 
-    if (ops->shown_by_imds != NULL && !ocf_must_query_aws(ctx) && ctx->depth < 10) {
+    if (ops->shown_by_imds != nullptr && !ocf_must_query_aws(ctx) && ctx->depth < 10) {
         /* Give IMDS only half of the time, so that the API can be asked if IMDS does not answer. */
         shown = link_ask_imds(ctx, deadline_left_ms(ctx->deadline) / 2);
     }
     if (shown == 1) {
         return OCF_ACTIVE;
     }
-    if (ops->shown_by_imds != NULL && ocf_is_active_monitor(ctx) && ctx->depth >= 10) {
+    if (ops->shown_by_imds != nullptr && ocf_is_active_monitor(ctx) && ctx->depth >= 10) {
         /* The API decides at this level. Ask IMDS first, as a silent API uses up all the time. */
         shown = link_ask_imds(ctx, IMDS_HINT_MS);
     }
@@ -246,7 +246,8 @@ read_state(struct ocf_ctx *ctx, struct ocf_probe *p)
         return OCF_UNKNOWN;
     }
     state = link_state(ctx, &p->why);
-    return state == OCF_ACTIVE && ops->verify != NULL ? ops->verify(ctx, p->local, &p->why) : state;
+    return state == OCF_ACTIVE && ops->verify != nullptr ? ops->verify(ctx, p->local, &p->why)
+                                                         : state;
 }
 
 void
@@ -262,7 +263,7 @@ link_probe(struct ocf_ctx *ctx, bool stop_releases, struct ocf_probe *p)
         p->state = OCF_INACTIVE;
         return;
     }
-    p->why = (struct err){0};
+    p->why = (struct err){};
     p->state = read_state(ctx, p);
     if (p->state == OCF_ELSEWHERE || p->state == OCF_INACTIVE) {
         return;
@@ -320,13 +321,13 @@ settle(struct ocf_ctx *ctx, const struct link *l, enum link_change change, struc
     ec2_settle_dry_run(&c->error);
     if ((change != LINK_TAKE && class == ERR_CLASS_NOT_FOUND) ||
         (change == LINK_EVICT && class == ERR_CLASS_CONFLICT)) {
-        c->error = (struct err){0}; /* the link has already left that node */
+        c->error = (struct err){}; /* the link has already left that node */
     }
-    if (ctx->agent->links->settle != NULL) {
+    if (ctx->agent->links->settle != nullptr) {
         ctx->agent->links->settle(ctx, l, change, c);
     }
     if (c->write) {
-        log_info("%s (%s): %s", c->action, l->text == NULL ? "it was on this node" : l->text,
+        log_info("%s (%s): %s", c->action, l->text == nullptr ? "it was on this node" : l->text,
                  c->error.code == 0 ? "written" : c->error.text);
     }
 }
@@ -461,7 +462,7 @@ leave_denied(struct ocf_ctx *ctx, const struct batch *b)
     while (first < b->n && !is_denied(b, first)) {
         first++;
     }
-    if (first == b->n || ctx->left_links == NULL) {
+    if (first == b->n || ctx->left_links == nullptr) {
         return;
     }
     for (size_t i = 0; i < ctx->links.n; i++) {
@@ -511,7 +512,7 @@ lead_away(struct ocf_ctx *ctx, enum link_change change, struct err *e)
 enum ocf_acquired
 link_take(struct ocf_ctx *ctx, bool rewrite, struct err *e)
 {
-    OCF_BATCH struct batch b = {0};
+    OCF_BATCH struct batch b = {};
     enum ocf_acquired worst = OCF_ACQUIRE_NOTHING;
     size_t refused = SIZE_MAX; /* index of the first refused rewrite of a correct link */
 
@@ -599,7 +600,7 @@ report_dry_run(struct ocf_ctx *ctx, const struct link *l, const struct aws_call 
     const char *instead = ctx->agent->links->instead_of_dry_run;
     OCF_BUF struct buf what = BUF_INIT(ERR_TEXT_MAX);
 
-    if (l->session != NULL) {
+    if (l->session != nullptr) {
         buf_addf(&what, "%s: ", l->session->region);
     }
     if (l->address.family != 0) {
@@ -613,7 +614,7 @@ report_dry_run(struct ocf_ctx *ctx, const struct link *l, const struct aws_call 
     if (l->container[0] != '\0' && n > 1) {
         buf_addf(&what, " and %zu more", n - 1);
     }
-    if (instead != NULL && c->error.code == 0) {
+    if (instead != nullptr && c->error.code == 0) {
         buf_addf(&what, ": not denied (%s: there is no dry run)", instead);
     }
     ocf_finding_of(ctx, buf_str(&what), &c->error);
@@ -623,10 +624,10 @@ report_dry_run(struct ocf_ctx *ctx, const struct link *l, const struct aws_call 
 static void
 report_link(struct ocf_ctx *ctx, const struct link *l, const struct aws_call *c)
 {
-    OCF_FINDING(ctx, "link", "region", l->region == NULL ? "" : l->region, "container",
+    OCF_FINDING(ctx, "link", "region", l->region == nullptr ? "" : l->region, "container",
                 l->container, "address", l->address.family == 0 ? "" : CIDR_TEXT(&l->address),
-                "target", l->target, "fault", l->text == NULL ? "" : l->text, "action", c->action,
-                "allowed", NUMBER(c->error.code == 0));
+                "target", l->target, "fault", l->text == nullptr ? "" : l->text, "action",
+                c->action, "allowed", NUMBER(c->error.code == 0));
 }
 
 bool

@@ -48,17 +48,17 @@ show_unknown(const struct ocf_ctx *ctx, bool is_unknown)
 {
     OCF_FREE char *key = ocf_key(ctx, SHOWN_KEY);
     char name[NODE_ATTRIBUTE_MAX];
-    struct err e = {0};
+    struct err e = {};
 
-    if (!ocf_is_run_by_cluster() || (!is_unknown && state_has(&ctx->cache, key, NULL) <= 0)) {
+    if (!ocf_is_run_by_cluster() || (!is_unknown && state_has(&ctx->cache, key, nullptr) <= 0)) {
         return;
     }
     (void)snprintf(name, sizeof(name), "unknown-%s", ctx->instance);
-    if (node_attribute_write(name, is_unknown ? "1" : NULL, false, ocf_attribute_deadline(ctx),
+    if (node_attribute_write(name, is_unknown ? "1" : nullptr, false, ocf_attribute_deadline(ctx),
                              &e) < 0) {
         log_debug("%s; the next monitor tries again", e.text);
     } else if (is_unknown) {
-        (void)!state_touch(&ctx->cache, key, NULL);
+        (void)!state_touch(&ctx->cache, key, nullptr);
     } else {
         cache_drop(&ctx->cache, key);
     }
@@ -83,13 +83,13 @@ static int
 report_unknown(struct ocf_ctx *ctx, const struct ocf_probe *p)
 {
     enum clients clients = p->unconfirmed ? CLIENTS_MAYBE_LOST : CLIENTS_UNKNOWN;
-    const char *note = !p->unconfirmed && p->local == OCF_ACTIVE ? "up here" : NULL;
+    const char *note = !p->unconfirmed && p->local == OCF_ACTIVE ? "up here" : nullptr;
     int code = result_exit_code(OCF_UNKNOWN, ctx->operation, p->local, ctx->aws_params->on_unknown);
 
     if (p->why.clients == CLIENTS_LOST && p->local == OCF_ACTIVE && !p->unconfirmed) {
         /* check_traffic() has found a fault without the help of AWS. */
         clients = CLIENTS_LOST;
-        note = NULL;
+        note = nullptr;
     }
     if (p->why.code == -ERR_CANCELLED) {
         code = PCMK_OCF_UNKNOWN_ERROR;
@@ -130,11 +130,11 @@ advise_to_wait(enum clients clients, struct err *why)
     static const char brief[] = "wait for restart";
     const char *on_fail = getenv("OCF_RESKEY_CRM_meta_on_fail");
     const char *details = strstr(why->text, " (and ");
-    size_t cause_len = details == NULL ? strlen(why->text) : (size_t)(details - why->text);
+    size_t cause_len = details == nullptr ? strlen(why->text) : (size_t)(details - why->text);
     size_t len = strlen(clients_text(clients)) + strlen(": ; ") + cause_len;
 
     if (why->advice[0] == '\0' && len + strlen(brief) <= EXIT_REASON_MAX &&
-        (on_fail == NULL || strcmp(on_fail, "restart") == 0)) {
+        (on_fail == nullptr || strcmp(on_fail, "restart") == 0)) {
         (void)err_advise(why, "%s", len + strlen(full) <= EXIT_REASON_MAX ? full : brief);
     }
 }
@@ -178,14 +178,14 @@ ocf_monitor(struct ocf_ctx *ctx)
         p.state = OCF_INACTIVE;
     }
     ocf_confirm_loss(ctx, &p);
-    if (is_active && ctx->agent->write_deferred != NULL) {
+    if (is_active && ctx->agent->write_deferred != nullptr) {
         ctx->agent->write_deferred(ctx, &p);
     }
     if (is_active) {
         ocf_repair_links(ctx, &p);
         note_links(ctx, &p);
     }
-    if (is_active && !ocf_is_lost(&p) && !p.unconfirmed && ctx->agent->check_traffic != NULL) {
+    if (is_active && !ocf_is_lost(&p) && !p.unconfirmed && ctx->agent->check_traffic != nullptr) {
         ctx->agent->check_traffic(ctx, &p);
     }
     ctx->monitored = p.state;

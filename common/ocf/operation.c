@@ -13,20 +13,20 @@ ocf_node(void)
 bool
 ocf_is_run_by_cluster(void)
 {
-    return ocf_node() != NULL;
+    return ocf_node() != nullptr;
 }
 
 bool
 ocf_may_change(const struct ocf_ctx *ctx)
 {
-    OCF_XML struct xml_document *view = NULL;
-    struct err e = {0};
+    OCF_XML struct xml_document *view = nullptr;
+    struct err e = {};
 
     if (ctx->operation != OCF_OP_MONITOR || !ocf_is_run_by_cluster() ||
         cluster_view_read(ctx->deadline, &view, &e) == -ERR_NOT_FOUND) {
         return true;
     }
-    if (view == NULL) {
+    if (view == nullptr) {
         log_warning("monitor: changing nothing, because the resource may be unmanaged: %s", e.text);
         return false;
     }
@@ -40,10 +40,10 @@ ocf_may_change(const struct ocf_ctx *ctx)
 enum lease_move
 ocf_planned_move(const struct ocf_ctx *ctx)
 {
-    OCF_CIB struct cib c = {0};
+    OCF_CIB struct cib c = {};
 
-    if (ctx->agent->acquire_local == NULL || !ocf_is_run_by_cluster() ||
-        cib_read(ctx->deadline, &c, &(struct err){0}) < 0) {
+    if (ctx->agent->acquire_local == nullptr || !ocf_is_run_by_cluster() ||
+        cib_read(ctx->deadline, &c, &(struct err){}) < 0) {
         return LEASE_NO_MOVE;
     }
     return lease_move_of(&c, (uint64_t)deadline_wall_s(ctx->deadline), ctx->instance, ocf_node());

@@ -5,12 +5,12 @@
  */
 #include "base/log.h"
 #include "base/text.h"
-#include "check/faults.h"
+#include "findings/faults.h"
 #include "ocf/actions.h"
 
 #include <stdio.h>
 
-#define OUTPUT_MAX 65536
+constexpr int OUTPUT_MAX = 65536;
 
 static bool is_held; /* if true, lines go only to `output`, not to stderr */
 static struct buf output = {.max = OUTPUT_MAX}; /* all lines that this action has printed */
@@ -98,7 +98,7 @@ head_of(const struct ocf_ctx *ctx, enum clients clients)
 static void
 keep_fault(const struct ocf_ctx *ctx, enum clients clients, const struct err *e)
 {
-    if (ctx->faults != NULL) {
+    if (ctx->faults != nullptr) {
         faults_add(ctx->faults, ctx->agent->has_no_clients ? CLIENTS_NOT_AFFECTED : clients, e);
     }
 }
@@ -123,7 +123,7 @@ ocf_report(const struct ocf_ctx *ctx, int priority, enum clients clients, const 
     char reason[EXIT_REASON_MAX + 1];
 
     (void)snprintf(prefix, sizeof(prefix), "%s%s%s", head_of(ctx, clients),
-                   note == NULL ? "" : ", ", note == NULL ? "" : note);
+                   note == nullptr ? "" : ", ", note == nullptr ? "" : note);
     if (strlen(prefix) + strlen(": ") + strlen(whole) > EXIT_REASON_MAX) {
         ocf_print_line("%s: %s", prefix, whole); /* `whole` may hold a command to run */
     }
@@ -131,8 +131,8 @@ ocf_report(const struct ocf_ctx *ctx, int priority, enum clients clients, const 
     ocf_print_line(OCF_REASON_PREFIX "%s", reason);
     log_details(ctx, priority, prefix, e);
     keep_fault(ctx, clients, e);
-    if (ctx->findings != NULL) {
-        (void)findings_add_error(ctx->findings, NULL, e);
+    if (ctx->findings != nullptr) {
+        (void)findings_add_error(ctx->findings, nullptr, e);
     }
 }
 
@@ -144,7 +144,7 @@ ocf_warn(const struct ocf_ctx *ctx, const char *prefix, const struct err *e)
     message_line(prefix, e, text, sizeof(text));
     ocf_print_line("WARNING: %s", text);
     log_details(ctx, LOG_WARNING, prefix, e);
-    if (ctx->findings != NULL) {
+    if (ctx->findings != nullptr) {
         finding_set_error(FINDING(ctx->findings, "agent-warning"), prefix, e);
     }
 }

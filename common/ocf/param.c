@@ -13,28 +13,28 @@
 #include <strings.h>
 #include <sys/param.h>
 
-#define ONLY_ONCE       "a list with each item only once"
-#define ONLY_HOSTS      "a single address, without a prefix or with /32 or /128"
-#define VALUE_SHOWN_MAX 60
-#define LIST_SHOWN_MAX  40 /* of a longer list, an error shows only the wrong item */
-#define ALLOWED_MAX     128
+#define ONLY_ONCE  "a list with each item only once"
+#define ONLY_HOSTS "a single address, without a prefix or with /32 or /128"
+constexpr int VALUE_SHOWN_MAX = 60;
+constexpr int LIST_SHOWN_MAX = 40; /* of a longer list, an error shows only the wrong item */
+constexpr int ALLOWED_MAX = 128;
 
 bool
 param_next(struct param_walk *w)
 {
-    w->p = w->p == NULL ? w->table->rows : w->p + 1;
-    while (w->p != NULL && w->p->name == NULL) {
+    w->p = w->p == nullptr ? w->table->rows : w->p + 1;
+    while (w->p != nullptr && w->p->name == nullptr) {
         w->table++;
         w->p = w->table->rows;
     }
-    if (w->p != NULL) {
+    if (w->p != nullptr) {
         /* snprintf() would cost each action tens of thousands of instructions. */
         char *name = stpcpy(w->variable, PARAM_PREFIX);
 
         *(char *)mempcpy(name, w->p->name,
                          strnlen(w->p->name, sizeof(w->variable) - sizeof(PARAM_PREFIX))) = '\0';
     }
-    return w->p != NULL;
+    return w->p != nullptr;
 }
 
 /* --- spellings -------------------------------------------------------------------------------- */
@@ -87,7 +87,7 @@ static char *
 take_item(const char **list)
 {
     size_t len = 0;
-    char *item = NULL;
+    char *item = nullptr;
 
     while ((*list)[len] != '\0' && separator_len(*list + len) == 0) {
         len++;
@@ -101,13 +101,13 @@ take_item(const char **list)
 char *
 param_next_item(const char **list)
 {
-    return find_item(list) ? take_item(list) : NULL;
+    return find_item(list) ? take_item(list) : nullptr;
 }
 
 bool
 param_parse_address(const char *text, struct addr *ret)
 {
-    struct addr a = {0};
+    struct addr a = {};
 
     if (addr_parse_cidr(text, &a) && a.prefix_len == addr_len(&a) * CHAR_BIT) {
         *ret = a;
@@ -132,7 +132,7 @@ struct setting {
  */
 static int OCF_PRINTF(2, 3) refuse(struct setting s, const char *format, ...)
 {
-    const char *after = s.p->type == PARAM_URL ? text_after_userinfo(s.value) : NULL;
+    const char *after = s.p->type == PARAM_URL ? text_after_userinfo(s.value) : nullptr;
     char shown[VALUE_SHOWN_MAX + 1];
     char allowed[ALLOWED_MAX];
     va_list args;
@@ -140,9 +140,9 @@ static int OCF_PRINTF(2, 3) refuse(struct setting s, const char *format, ...)
     va_start(args, format);
     (void)vsnprintf(allowed, sizeof(allowed), format, args);
     va_end(args);
-    text_one_line(after == NULL ? s.value : after, shown, sizeof(shown));
+    text_one_line(after == nullptr ? s.value : after, shown, sizeof(shown));
     return err_set(s.e, ERR_PARAM, "%s=\"%s%s\": allowed is %s", s.p->name,
-                   after == NULL ? "" : "...@", shown, allowed);
+                   after == nullptr ? "" : "...@", shown, allowed);
 }
 
 /* Set an error that lists the allowed words as "a, b or c", followed by the text `more`. */
@@ -155,7 +155,7 @@ refuse_with_words(struct setting s, const char *more)
         if (*c != '|') {
             buf_add(&words, c, 1);
         } else {
-            buf_adds(&words, strchr(c + 1, '|') != NULL ? ", " : " or ");
+            buf_adds(&words, strchr(c + 1, '|') != nullptr ? ", " : " or ");
         }
     }
     return refuse(s, "%s%s", buf_str(&words), more);
@@ -166,7 +166,7 @@ refuse_with_words(struct setting s, const char *more)
 static int
 position_in(const char *words, const char *value)
 {
-    for (int i = 1; words != NULL && *words != '\0'; i++) {
+    for (int i = 1; words != nullptr && *words != '\0'; i++) {
         size_t len = strcspn(words, "|");
 
         if (strlen(value) == len && strncasecmp(words, value, len) == 0) {
@@ -212,11 +212,11 @@ set_url(struct setting s)
 {
     const char *scheme = text_begins_with(s.value, "https") ? "https://" : "http://";
 
-    if (strstr(s.p->name, "proxy") != NULL && text_after_userinfo(s.value) != NULL) {
+    if (strstr(s.p->name, "proxy") != nullptr && text_after_userinfo(s.value) != nullptr) {
         return refuse(s, "http://HOST:PORT, or a password in https_proxy of Pacemaker");
     }
     if (!text_begins_with(s.value, scheme) || s.value[strlen(scheme)] == '\0' ||
-        strpbrk(s.value, " \t\r\n?#@") != NULL) {
+        strpbrk(s.value, " \t\r\n?#@") != nullptr) {
         return refuse(s, "http://HOST[:PORT][/PATH] or https://...");
     }
     *(const char **)s.member = s.value;
@@ -237,7 +237,7 @@ add_duration_examples(const struct param *p, struct buf *ret)
         const char *text;
         uint64_t ms;
     } examples[] = {{"5s", 5000}, {"500ms", 500}, {"2min", 120000}};
-    const char *fitting[ARRAY_LEN(examples)] = {NULL};
+    const char *fitting[ARRAY_LEN(examples)] = {nullptr};
     size_t n = 0;
 
     for (size_t i = 0; i < ARRAY_LEN(examples); i++) {
@@ -297,9 +297,9 @@ check_reachable(struct setting s, const struct addr *a)
 {
     static const struct addr link_local = {AF_INET, {.bytes = {169, 254, 0, 0}}, 16};
     static const struct addr reserved = {AF_INET, {.bytes = {169, 254, 168, 0}}, 22};
-    const char *why = (s.p->flags & PARAM_ANY_ADDRESS) != 0 ? NULL : addr_unreachable(a);
+    const char *why = (s.p->flags & PARAM_ANY_ADDRESS) != 0 ? nullptr : addr_unreachable(a);
 
-    if (why == NULL) {
+    if (why == nullptr) {
         return 0;
     }
     (void)refuse(s, "an address that other hosts can reach, not %s", why);
@@ -327,9 +327,9 @@ set_address(struct setting s)
     if (has_wrong_prefix(s.value)) {
         return refuse(s, ONLY_HOSTS);
     }
-    if (!param_parse_address(s.value, &a) || (s.p->allowed != NULL && a.family != AF_INET)) {
+    if (!param_parse_address(s.value, &a) || (s.p->allowed != nullptr && a.family != AF_INET)) {
         return refuse(s, "one %s address like 10.1.0.10",
-                      s.p->allowed == NULL ? "IPv4 or IPv6" : s.p->allowed);
+                      s.p->allowed == nullptr ? "IPv4 or IPv6" : s.p->allowed);
     }
     *(struct addr *)s.member = a;
     return check_reachable(s, &a);
@@ -366,7 +366,7 @@ refuse_addresses(struct setting s, const char *item)
     if (has_wrong_prefix(item)) {
         return refuse(s, ONLY_HOSTS);
     }
-    if (s.p->allowed != NULL) {
+    if (s.p->allowed != nullptr) {
         return refuse_with_words(s, ", or IPv4 or IPv6 addresses like 10.1.0.10");
     }
     return refuse(s, "IPv4 or IPv6 addresses like 10.1.0.10, without a prefix length");
@@ -377,7 +377,7 @@ set_addresses(struct setting s)
 {
     struct param_addresses found = {.word = position_in(s.p->allowed, s.value)};
     bool is_cidrs = s.p->type == PARAM_CIDRS;
-    bool may_be_empty = (s.p->flags & PARAM_REQUIRED) == 0 && s.p->allowed == NULL;
+    bool may_be_empty = (s.p->flags & PARAM_REQUIRED) == 0 && s.p->allowed == nullptr;
     int unreachable = 0;
 
     for (const char *rest = found.word > 0 ? "" : s.value; find_item(&rest);) {
@@ -453,7 +453,7 @@ set_roles(struct setting s)
         OCF_FREE char *item = take_item(&rest);
         const char *allowed = aws_roles_add(&found, item);
 
-        if (allowed != NULL) {
+        if (allowed != nullptr) {
             return refuse((struct setting){s.p, item, s.member, s.e}, "%s", allowed);
         }
     }
@@ -484,7 +484,7 @@ param_set(const struct param *p, const char *value, void *base, struct err *e)
     struct err ignored;
 
     return setters[p->type](
-        (struct setting){p, value, (char *)base + p->offset, e != NULL ? e : &ignored});
+        (struct setting){p, value, (char *)base + p->offset, e != nullptr ? e : &ignored});
 }
 
 /* Store the value or the default of one parameter. `value` is NULL if the parameter is not set. */
@@ -494,16 +494,16 @@ load_one(const struct param *p, const char *value, void *base, struct err *e)
     bool required = (p->flags & PARAM_REQUIRED) != 0;
     int rc = 0;
 
-    if (value == NULL && required) {
+    if (value == nullptr && required) {
         return err_set(e, ERR_PARAM, "%s is not set, but required: %s", p->name, p->shortdesc.en);
     }
-    if (value == NULL || (*value == '\0' && !required)) {
+    if (value == nullptr || (*value == '\0' && !required)) {
         value = p->default_text;
     }
-    rc = value == NULL ? 0 : param_set(p, value, base, e);
-    if (rc < 0 && p->default_text != NULL) {
+    rc = value == nullptr ? 0 : param_set(p, value, base, e);
+    if (rc < 0 && p->default_text != nullptr) {
         /* Store the default, because the stop action runs even with an invalid value. */
-        (void)!param_set(p, p->default_text, base, NULL);
+        (void)!param_set(p, p->default_text, base, nullptr);
     }
     return rc;
 }
@@ -533,7 +533,7 @@ param_tidy_environment(const struct param_table *tables)
     for (struct param_walk w = {.table = tables}; param_next(&w);) {
         const char *given = getenv(w.variable);
 
-        if (given != NULL) {
+        if (given != nullptr) {
             OCF_FREE char *value = must_have(strdup(given));
 
             if (w.p->type != PARAM_STRING || (w.p->flags & PARAM_ASCII) != 0) {
@@ -570,7 +570,7 @@ edit_distance(const char *a, const char *b)
 const char *
 param_nearest(const struct param_table *tables, const char *name)
 {
-    const char *best = NULL;
+    const char *best = nullptr;
     size_t best_distance = strlen(name) / 2 + 1;
 
     for (struct param_walk w = {.table = tables}; param_next(&w);) {

@@ -14,9 +14,10 @@
  * message and the manual page.
  */
 
-#define PARAM_PREFIX   "OCF_RESKEY_"
-#define PARAM_LIST_MAX 32  /* maximum number of addresses in a list */
-#define PARAM_IDS_MAX  200 /* maximum number of ids: the default quota for route tables in a VPC */
+#define PARAM_PREFIX "OCF_RESKEY_"
+constexpr int PARAM_LIST_MAX = 32; /* maximum number of addresses in a list */
+/* Maximum number of ids: the default quota for route tables in a VPC. */
+constexpr int PARAM_IDS_MAX = 200;
 
 /*
  * The type of a parameter. Each comment begins with the C type of the struct member that gets the

@@ -2,7 +2,7 @@
 /* Print the findings of validate-all as they are made, and keep them for its result. */
 #include "base/log.h"
 #include "base/text.h"
-#include "check/finding_text.h"
+#include "findings/finding_text.h"
 #include "ocf/actions.h"
 
 void
@@ -16,7 +16,7 @@ ocf_take_findings(const struct ocf_ctx *ctx, struct findings *list)
         if (!finding_is(f, "link")) { /* there may be hundreds; `ocf-aws status -v` shows them */
             ocf_print_line("%s: %s", finding_exit_code(f) != 0 ? "ERROR" : label, buf_str(&line));
         }
-        if (ctx->findings != NULL) {
+        if (ctx->findings != nullptr) {
             (void)findings_add_copy(ctx->findings, f);
         }
     }
@@ -26,7 +26,7 @@ ocf_take_findings(const struct ocf_ctx *ctx, struct findings *list)
 void
 ocf_finding(const struct ocf_ctx *ctx, const char *const *words)
 {
-    struct findings list = {0};
+    struct findings list = {};
 
     (void)findings_add(&list, words);
     ocf_take_findings(ctx, &list);
@@ -47,7 +47,7 @@ ocf_passed(const struct ocf_ctx *ctx, const char *format, ...)
 static void
 report_error(const struct ocf_ctx *ctx, const char *what, const struct err *e)
 {
-    struct findings list = {0};
+    struct findings list = {};
 
     if (e->request_id[0] != '\0') {
         log_info("validate-all: %s request=%s", e->text, e->request_id);
@@ -69,5 +69,5 @@ ocf_finding_of(const struct ocf_ctx *ctx, const char *what, const struct err *e)
 void
 ocf_finding_error(const struct ocf_ctx *ctx, const struct err *e)
 {
-    report_error(ctx, NULL, e);
+    report_error(ctx, nullptr, e);
 }

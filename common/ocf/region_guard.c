@@ -8,23 +8,23 @@
 #include <limits.h>
 #include <stdio.h>
 
-#define GUARDS        "/run/ocf-aws-guards/"
-#define GUARD_FORBIDS 3
+#define GUARDS "/run/ocf-aws-guards/"
+constexpr int GUARD_FORBIDS = 3;
 
 int
 ocf_ask_guard(const struct ocf_ctx *ctx, struct err *e)
 {
     char path[PATH_MAX];
-    const char *const argv[] = {path, "may-serve", NULL};
+    const char *const argv[] = {path, "may-serve", nullptr};
     OCF_BUF struct buf output = BUF_INIT(ERR_TEXT_MAX);
-    struct err failure = {0};
+    struct err failure = {};
     int rc = 0;
 
     (void)snprintf(path, sizeof(path), GUARDS "%s", ctx->instance);
-    if (ctx->agent->locate == NULL || access(path, X_OK) != 0) {
+    if (ctx->agent->locate == nullptr || access(path, X_OK) != 0) {
         return 0;
     }
-    rc = program_run(argv, NULL, ctx->deadline, &output, &failure);
+    rc = program_run(argv, nullptr, ctx->deadline, &output, &failure);
     if (rc == GUARD_FORBIDS) {
         (void)err_set(e, ERR_CONFLICT, "this region is not the active one");
         return err_advise(e, "see ocf-aws status");
@@ -45,17 +45,17 @@ ocf_ask_guard(const struct ocf_ctx *ctx, struct err *e)
 bool
 ocf_is_asked_for_location(const struct ocf_ctx *ctx)
 {
-    return ctx->agent->locate != NULL && getenv("OCF_AWS_LOCATE") != NULL;
+    return ctx->agent->locate != nullptr && getenv("OCF_AWS_LOCATE") != nullptr;
 }
 
 int
 ocf_locate(struct ocf_ctx *ctx)
 {
-    struct err e = {0};
+    struct err e = {};
     int rc = ctx->agent->locate(ctx, &e);
 
     if (rc < 0) {
-        ocf_report(ctx, LOG_WARNING, CLIENTS_UNKNOWN, NULL, &e);
+        ocf_report(ctx, LOG_WARNING, CLIENTS_UNKNOWN, nullptr, &e);
     }
     return result_exit_code_of_error(rc);
 }

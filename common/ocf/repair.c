@@ -10,6 +10,7 @@
  */
 #include "base/log.h"
 #include "ocf/actions.h"
+#include "ocf/link.h"
 
 static bool
 is_whole(const struct ocf_probe *p)
@@ -29,7 +30,7 @@ ocf_repair_local(struct ocf_ctx *ctx, struct ocf_probe *p)
 {
     const struct err why = p->why;
 
-    if (ctx->aws_params->on_drift != ON_DRIFT_REPAIR || ctx->agent->restore_local == NULL ||
+    if (ctx->aws_params->on_drift != ON_DRIFT_REPAIR || ctx->agent->restore_local == nullptr ||
         !ocf_may_change(ctx) || !ctx->agent->restore_local(ctx)) {
         return;
     }
@@ -42,7 +43,7 @@ static void
 repair_all(struct ocf_ctx *ctx, struct ocf_probe *p)
 {
     const struct err why = p->why;
-    struct err e = {0};
+    struct err e = {};
 
     if (!ocf_may_change(ctx)) {
         return;
@@ -100,7 +101,7 @@ may_repair(struct ocf_ctx *ctx, const struct ocf_probe *p, link_chooser *choose,
     const struct link_ops *ops = ctx->agent->links;
 
     return p->state == OCF_DEGRADED &&
-           (ops->check_repair == NULL || ops->check_repair(ctx, &(struct err){0}) == 0) &&
+           (ops->check_repair == nullptr || ops->check_repair(ctx, &(struct err){}) == 0) &&
            choose(ctx, ret) && ocf_may_change(ctx);
 }
 
@@ -109,7 +110,7 @@ static bool
 repair_some(struct ocf_ctx *ctx, struct ocf_probe *p, link_chooser *choose)
 {
     OCF_FREE bool *is_chosen = NEW(bool, ctx->links.n);
-    struct err e = {0};
+    struct err e = {};
     enum ocf_acquired result = OCF_ACQUIRE_NOTHING;
     size_t first = 0;
 
@@ -157,7 +158,7 @@ void
 ocf_repair_links(struct ocf_ctx *ctx, struct ocf_probe *p)
 {
     OCF_FREE char *left_key = ocf_key(ctx, OCF_LEFT_KEY);
-    bool has_left = ctx->agent->links != NULL && state_has(&ctx->cache, left_key, NULL) == 1;
+    bool has_left = ctx->agent->links != nullptr && state_has(&ctx->cache, left_key, nullptr) == 1;
 
     if (ctx->aws_params->on_drift == ON_DRIFT_REPAIR) {
         if (p->state == OCF_DEGRADED) {
@@ -166,7 +167,7 @@ ocf_repair_links(struct ocf_ctx *ctx, struct ocf_probe *p)
     } else if (has_left) {
         (void)repair_some(ctx, p, choose_left);
     }
-    if (ctx->aws_params->on_drift == ON_DRIFT_AUTO && ctx->agent->links != NULL) {
+    if (ctx->aws_params->on_drift == ON_DRIFT_AUTO && ctx->agent->links != nullptr) {
         repair_strays(ctx, p);
     }
     if (has_left && is_whole(p)) {

@@ -11,7 +11,7 @@
  */
 #define SAID_KEY "said"
 
-#define SAID_MAX 8192
+constexpr int SAID_MAX = 8192;
 
 /*
  * Append a text, but replace whole numbers and request ids with "#". These parts change from one
@@ -59,7 +59,7 @@ void
 ocf_hold_repeated_warning(const struct ocf_ctx *ctx)
 {
     OCF_BUF struct buf last = BUF_INIT(SAID_MAX);
-    uint64_t ago_ms = ctx->interval == NULL ? 0 : read_last(ctx, &last);
+    uint64_t ago_ms = ctx->interval == nullptr ? 0 : read_last(ctx, &last);
     uint64_t interval_ms = 0;
 
     /*
@@ -78,10 +78,10 @@ ocf_end_repeated_warning(const struct ocf_ctx *ctx, int exit_code)
 {
     OCF_BUF struct buf last = BUF_INIT(SAID_MAX);
     OCF_BUF struct buf said = BUF_INIT(SAID_MAX);
-    bool had_warning = ctx->interval != NULL && read_last(ctx, &last) > 0;
+    bool had_warning = ctx->interval != nullptr && read_last(ctx, &last) > 0;
     bool is_same = false;
 
-    if (ctx->interval == NULL) { /* after another action, the next monitor prints everything */
+    if (ctx->interval == nullptr) { /* after another action, the next monitor prints everything */
         if (ctx->operation != OCF_OP_VALIDATE && ocf_entry_get(ctx, SAID_KEY, &last)) {
             ocf_entry_drop(ctx, SAID_KEY);
         }

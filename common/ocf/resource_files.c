@@ -7,7 +7,7 @@
 char *
 ocf_key(const struct ocf_ctx *ctx, const char *what)
 {
-    char *key = NULL;
+    char *key = nullptr;
 
     if (asprintf(&key, "%s %s %s", what, ctx->agent->metadata.name, ctx->instance) < 0) {
         no_memory();

@@ -7,9 +7,9 @@
 #include "cluster/quorum.h"
 #include "ocf/actions.h"
 
-#define KEY        "links-here" /* never change this name, see base/state.h */
-#define DIGEST_LEN (SHA256_HEX_SIZE - 1)
-#define ENTRY      BUF_INIT(2 * DIGEST_LEN)
+#define KEY "links-here" /* never change this name, see base/state.h */
+constexpr int DIGEST_LEN = SHA256_HEX_SIZE - 1;
+#define ENTRY BUF_INIT(2 * DIGEST_LEN)
 
 /* The last start, stop or probe of a resource on each other node. */
 #define ON_OTHER_NODES "node_state[@uname!='%s']/lrm/*/*[@id='%s']/*[@id=concat(../@id, '_last_0')]"
@@ -44,20 +44,20 @@ static bool
 add_cluster(const struct ocf_ctx *ctx, struct buf *ret)
 {
     OCF_BUF struct buf text = BUF_INIT(CIB_OUTPUT_MAX);
-    OCF_FREE const struct xml_node **ops = NULL;
-    OCF_CIB struct cib c = {0};
+    OCF_FREE const struct xml_node **ops = nullptr;
+    OCF_CIB struct cib c = {};
     struct quorum quorum;
-    struct err e = {0};
+    struct err e = {};
 
     if (cib_read_all(ctx->deadline, &c, &e) < 0) {
         log_debug("a restart needs AWS: %s", e.text);
         return false;
     }
-    if (c.status == NULL || xml_select(c.root, "constraints/rsc_ticket") != NULL) {
+    if (c.status == nullptr || xml_select(c.root, "constraints/rsc_ticket") != nullptr) {
         return false;
     }
     ops = xml_select_all(c.status, ON_OTHER_NODES, ocf_node(), ctx->instance);
-    for (size_t i = 0; ops[i] != NULL; i++) {
+    for (size_t i = 0; ops[i] != nullptr; i++) {
         if (!shows_inactive(ops[i])) {
             return false;
         }
@@ -74,7 +74,7 @@ restart_note_here(const struct ocf_ctx *ctx)
     OCF_BUF struct buf stored = ENTRY;
     OCF_BUF struct buf entry = ENTRY;
 
-    if (ctx->agent->acquire_local != NULL && add_parameters(ctx, &entry) &&
+    if (ctx->agent->acquire_local != nullptr && add_parameters(ctx, &entry) &&
         (!ocf_entry_get(ctx, KEY, &stored) || strcmp(buf_str(&stored), buf_str(&entry)) != 0)) {
         ocf_entry_put(ctx, KEY, &entry);
     }

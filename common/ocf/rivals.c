@@ -5,15 +5,16 @@
 #include "aws/ec2_addresses.h"
 #include "base/array.h"
 #include "base/log.h"
-#include "check/services.h"
 #include "cluster/node_attribute.h"
 #include "cluster/resources.h"
 #include "cluster/rules.h"
 #include "cluster/simulation.h"
+#include "findings/services.h"
+#include "ocf/client.h"
 
 #include <stdio.h>
 
-#define READ_CIB_MS 2000 /* a cluster that hangs delays each start and stop by this time */
+constexpr int READ_CIB_MS = 2000; /* a cluster that hangs delays each start and stop by this time */
 
 /* --- one rival -------------------------------------------------------------------------------- */
 
@@ -28,7 +29,8 @@ rival_parameter(const struct rival *r, const char *name)
 {
     const char *value = rules_parameter(r->cib, r->resource, r->node_name, name);
 
-    return value == NULL ? "?" : value; /* a value that depends on an unknown rule equals nothing */
+    return value == nullptr ? "?"
+                            : value; /* a value that depends on an unknown rule equals nothing */
 }
 
 bool
@@ -38,7 +40,7 @@ rival_lists_address(const struct rival *r, const char *name, const struct addr *
         OCF_FREE char *item = param_next_item(&rest);
         struct addr listed;
 
-        if (item == NULL) {
+        if (item == nullptr) {
             return false;
         }
         if ((addr_parse(item, &listed) || addr_parse_cidr(item, &listed)) &&
@@ -55,12 +57,12 @@ rival_covers(const struct rival *r, const char *name, const char *id)
 
     for (bool is_empty = true;; is_empty = false) {
         OCF_FREE char *item = param_next_item(&rest);
-        const char *slash = item == NULL ? NULL : strrchr(item, '/');
+        const char *slash = item == nullptr ? nullptr : strrchr(item, '/');
 
-        if (item == NULL) {
+        if (item == nullptr) {
             return is_empty;
         }
-        if (strcmp(slash == NULL ? item : slash + 1, id) == 0) {
+        if (strcmp(slash == nullptr ? item : slash + 1, id) == 0) {
             return true;
         }
     }
@@ -69,13 +71,13 @@ rival_covers(const struct rival *r, const char *name, const char *id)
 const struct cluster_node *
 rival_node(const struct ocf_ctx *ctx, struct rival *r)
 {
-    OCF_CLEANUP(cluster_nodes_done) struct cluster_nodes nodes = {0};
+    OCF_CLEANUP(cluster_nodes_done) struct cluster_nodes nodes = {};
 
     if (!r->has_read_node &&
-        cluster_nodes_read(cib_deadline(ctx->deadline), &nodes, &(struct err){0}) == 0) {
+        cluster_nodes_read(cib_deadline(ctx->deadline), &nodes, &(struct err){}) == 0) {
         const struct cluster_node *found = cluster_nodes_find(&nodes, r->node_name);
 
-        r->node = found == NULL ? r->node : *found;
+        r->node = found == nullptr ? r->node : *found;
     }
     r->has_read_node = true;
     return &r->node;
@@ -88,10 +90,10 @@ rival_instance(struct ocf_ctx *ctx, struct rival *r, struct aws_session *session
     const struct cluster_node *node = rival_node(ctx, r);
     struct ec2_address_owner owner;
     struct instance_nic nic;
-    struct err ignored = {0};
+    struct err ignored = {};
 
     if (node->instance[0] == '\0' && node->n_addresses > 0 && !r->has_asked_ec2 &&
-        ocf_nic(ctx, NULL, &nic, &ignored) == 0 &&
+        ocf_nic(ctx, nullptr, &nic, &ignored) == 0 &&
         ec2_find_address_owners(session, nic.vpc_id, node->addresses, 1, &owner, d, &ignored) ==
             0) {
         memcpy(r->node.instance, owner.instance_id, sizeof(r->node.instance));
@@ -125,7 +127,7 @@ static bool
 is_being_stopped(const struct cib *c, const char *id)
 {
     return xml_select(c->status, ".//lrm_resource[@id='%s']/*[@operation='stop'][@op-status=-1]",
-                      id) != NULL;
+                      id) != nullptr;
 }
 
 /* List the other address resources that are active. Nothing is listed after an error. */
@@ -134,16 +136,16 @@ read_rivals(const struct ocf_ctx *ctx, struct rivals *ret)
 {
     const struct deadline d = deadline_cap(ctx->deadline, READ_CIB_MS);
     const char *here = getenv("OCF_RESKEY_CRM_meta_on_node");
-    OCF_FREE const struct xml_node **resources = NULL;
+    OCF_FREE const struct xml_node **resources = nullptr;
     char name[NODE_ATTRIBUTE_MAX];
-    struct err e = {0};
+    struct err e = {};
 
     if (cib_read_all(d, &ret->cib, &e) < 0) {
         log_debug("the other resources are not known: %s", e.text);
         return;
     }
     resources = resource_primitives(ret->cib.resources);
-    for (size_t i = 0; resources[i] != NULL; i++) {
+    for (size_t i = 0; resources[i] != nullptr; i++) {
         struct rival r = {.cib = &ret->cib, .resource = resources[i]};
 
         if (!resource_is_address(r.cib, r.resource) ||
@@ -155,10 +157,10 @@ read_rivals(const struct ocf_ctx *ctx, struct rivals *ret)
         if (r.node_name[0] == '\0' || is_being_stopped(r.cib, r.id)) {
             continue;
         }
-        if (here == NULL && node_own_name(d, name, &e) < 0) {
+        if (here == nullptr && node_own_name(d, name, &e) < 0) {
             return;
         }
-        here = here == NULL ? name : here;
+        here = here == nullptr ? name : here;
         r.is_here = strcmp(r.node_name, here) == 0;
         ARRAY_PUSH(&ret->items, &ret->n, &r);
     }
@@ -168,16 +170,16 @@ read_rivals(const struct ocf_ctx *ctx, struct rivals *ret)
 static bool
 stays(const struct ocf_ctx *ctx, struct rivals *all, const struct rival *r)
 {
-    struct err e = {0};
+    struct err e = {};
 
     if (!all->has_plan &&
         simulation_run(&all->cib, cib_deadline(ctx->deadline), &all->plan, &e) < 0) {
         log_info("it is not known whether %s stays on %s: %s", r->id, r->node_name, e.text);
-        all->plan.after = NULL;
+        all->plan.after = nullptr;
     }
     all->has_plan = true;
-    return all->plan.after != NULL &&
-           simulation_instance(all->plan.after, r->id, false, r->node_name) != NULL;
+    return all->plan.after != nullptr &&
+           simulation_instance(all->plan.after, r->id, false, r->node_name) != nullptr;
 }
 
 static const struct rival *
@@ -188,13 +190,13 @@ find(struct ocf_ctx *ctx, struct rivals *all, rival_test *test, const void *arg)
             return &all->items[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static bool
 has_rules(const struct xml_node *resource)
 {
-    return xml_select(resource, "ancestor-or-self::*/instance_attributes/rule") != NULL;
+    return xml_select(resource, "ancestor-or-self::*/instance_attributes/rule") != nullptr;
 }
 
 /* The rival belongs to the same service, and no rule gives either other parameters elsewhere. */
@@ -202,29 +204,29 @@ static bool
 is_everywhere(const struct ocf_ctx *ctx, const struct rival *r)
 {
     const struct xml_node *own = resource_find(r->cib, ctx->instance);
-    OCF_CLEANUP(services_done) struct services all = {0};
-    OCF_FINDINGS struct findings ignored = {0};
-    const struct service *service = NULL;
+    OCF_CLEANUP(services_done) struct services all = {};
+    OCF_FINDINGS struct findings ignored = {};
+    const struct service *service = nullptr;
 
-    if (own == NULL || !r->is_here || has_rules(own) || has_rules(r->resource)) {
+    if (own == nullptr || !r->is_here || has_rules(own) || has_rules(r->resource)) {
         return false;
     }
     services_find(r->cib, &all, &ignored);
     service = services_containing(r->cib, &all, r->id);
-    return service != NULL && service == services_containing(r->cib, &all, ctx->instance);
+    return service != nullptr && service == services_containing(r->cib, &all, ctx->instance);
 }
 
 bool
 rivals_find(struct ocf_ctx *ctx, rival_test *test, const void *arg, struct found_rival *ret)
 {
-    OCF_RIVALS struct rivals all = {0};
-    const struct rival *r = NULL;
+    OCF_RIVALS struct rivals all = {};
+    const struct rival *r = nullptr;
 
     read_rivals(ctx, &all);
     r = find(ctx, &all, test, arg);
-    (void)snprintf(ret->id, sizeof(ret->id), "%s", r == NULL ? "" : r->id);
-    ret->is_everywhere = r != NULL && is_everywhere(ctx, r);
-    return r != NULL;
+    (void)snprintf(ret->id, sizeof(ret->id), "%s", r == nullptr ? "" : r->id);
+    ret->is_everywhere = r != nullptr && is_everywhere(ctx, r);
+    return r != nullptr;
 }
 
 /* --- what they hold --------------------------------------------------------------------------- */
@@ -239,13 +241,13 @@ holds_link(struct ocf_ctx *ctx, struct rival *r, const void *link)
 static bool
 can_have_rivals(const struct ocf_ctx *ctx)
 {
-    return ctx->links.n > 0 && ctx->agent->links->is_held != NULL;
+    return ctx->links.n > 0 && ctx->agent->links->is_held != nullptr;
 }
 
 int
 rivals_check_links(struct ocf_ctx *ctx, struct err *e)
 {
-    OCF_RIVALS struct rivals all = {0};
+    OCF_RIVALS struct rivals all = {};
 
     if (can_have_rivals(ctx)) {
         read_rivals(ctx, &all);
@@ -253,9 +255,9 @@ rivals_check_links(struct ocf_ctx *ctx, struct err *e)
     for (size_t i = 0; i < ctx->links.n && all.n > 0; i++) {
         const struct link *l = &ctx->links.items[i];
         bool is_taken = !l->manual && (l->fit == LINK_ELSEWHERE || l->fit == LINK_DRIFTED);
-        const struct rival *r = is_taken ? find(ctx, &all, holds_link, l) : NULL;
+        const struct rival *r = is_taken ? find(ctx, &all, holds_link, l) : nullptr;
 
-        if (r != NULL) {
+        if (r != nullptr) {
             (void)err_set(e, is_everywhere(ctx, r) ? ERR_PARAM : ERR_CONFLICT,
                           "in use by the resource %s on %s (%s)", r->id, r->node_name, l->text);
             e->may_be_stale = true;
@@ -268,7 +270,7 @@ rivals_check_links(struct ocf_ctx *ctx, struct err *e)
 void
 rivals_spare_links(struct ocf_ctx *ctx)
 {
-    OCF_RIVALS struct rivals all = {0};
+    OCF_RIVALS struct rivals all = {};
 
     if (can_have_rivals(ctx)) {
         read_rivals(ctx, &all);
@@ -276,7 +278,7 @@ rivals_spare_links(struct ocf_ctx *ctx)
     for (size_t i = 0; i < ctx->links.n; i++) {
         const struct rival *r = find(ctx, &all, holds_link, &ctx->links.items[i]);
 
-        if (r != NULL) {
+        if (r != nullptr) {
             log_notice("stop: nothing is released at AWS, because %s uses it too", r->id);
             ctx->links.items[i].manual = true;
         }
@@ -284,9 +286,8 @@ rivals_spare_links(struct ocf_ctx *ctx)
 }
 
 static bool
-has_added(struct ocf_ctx *ctx, struct rival *r, const void *address)
+has_added(struct ocf_ctx *, struct rival *r, const void *address)
 {
-    (void)ctx;
     return r->is_here && rival_lists_address(r, "ip", address) &&
            cib_boolean(rival_parameter(r, "assign_address"), true);
 }
@@ -294,14 +295,14 @@ has_added(struct ocf_ctx *ctx, struct rival *r, const void *address)
 void
 rivals_spare_addresses(struct ocf_ctx *ctx, struct param_addresses *ip)
 {
-    OCF_RIVALS struct rivals all = {0};
+    OCF_RIVALS struct rivals all = {};
     size_t n_kept = 0;
 
     read_rivals(ctx, &all);
     for (size_t i = 0; i < ip->n; i++) {
         const struct rival *r = find(ctx, &all, has_added, &ip->items[i]);
 
-        if (r == NULL) {
+        if (r == nullptr) {
             ip->items[n_kept++] = ip->items[i];
         } else {
             log_notice("stop: %s stays, because %s uses it too", ADDR_TEXT(&ip->items[i]), r->id);

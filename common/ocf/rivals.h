@@ -48,7 +48,7 @@ const char *rival_instance(struct ocf_ctx *ctx, struct rival *r, struct aws_sess
 
 typedef bool rival_test(struct ocf_ctx *ctx, struct rival *r, const void *arg);
 
-#define RIVAL_ID_MAX 128
+constexpr int RIVAL_ID_MAX = 128;
 
 struct found_rival {
     char id[RIVAL_ID_MAX];

@@ -18,10 +18,10 @@
 static const char *
 value_or_default(const struct param *p, const char *value)
 {
-    if (value != NULL && *value != '\0') {
+    if (value != nullptr && *value != '\0') {
         return value;
     }
-    return p->default_text == NULL ? "" : p->default_text;
+    return p->default_text == nullptr ? "" : p->default_text;
 }
 
 static const char *
@@ -34,7 +34,7 @@ find_change(const struct ocf_ctx *ctx, const struct buf *set, param_filter *matt
             return w.p->name;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 const char *
@@ -42,7 +42,7 @@ ocf_changed_param(const struct ocf_ctx *ctx, param_filter *matters)
 {
     OCF_BUF struct buf kept = BUF_INIT_SECRET(CACHE_ENTRY_MAX);
 
-    return ocf_entry_get(ctx, OCF_PARAMS_KEY, &kept) ? find_change(ctx, &kept, matters) : NULL;
+    return ocf_entry_get(ctx, OCF_PARAMS_KEY, &kept) ? find_change(ctx, &kept, matters) : nullptr;
 }
 
 static bool
@@ -63,7 +63,7 @@ ocf_get_params(const struct ocf_ctx *ctx, struct buf *ret)
     for (struct param_walk w = {.table = ctx->agent->metadata.tables}; param_next(&w);) {
         const char *value = getenv(w.variable);
 
-        if (value != NULL) {
+        if (value != nullptr) {
             buf_addf(ret, "%s=", w.variable);
             buf_add(ret, value, strlen(value) + 1);
         }
@@ -79,7 +79,7 @@ ocf_keep_params(const struct ocf_ctx *ctx)
     ocf_get_params(ctx, &text);
     if (!ocf_entry_get(ctx, OCF_PARAMS_KEY, &kept) || kept.len != text.len ||
         memcmp(buf_str(&kept), buf_str(&text), text.len) != 0) {
-        if (ocf_changed_identity(ctx) != NULL && !ctx->agent->runs_user_commands) {
+        if (ocf_changed_identity(ctx) != nullptr && !ctx->agent->runs_user_commands) {
             buf_add(&kept, "", 1);
             (void)ocf_entry_get(ctx, EARLIER_KEY, &kept);
             ocf_entry_put(ctx, EARLIER_KEY, &kept);
@@ -95,8 +95,8 @@ ocf_set_params(const struct ocf_ctx *ctx, const struct buf *set, param_filter *m
     for (struct param_walk w = {.table = ctx->agent->metadata.tables}; param_next(&w);) {
         const char *value = envz_get(set->data, set->len, w.variable);
 
-        if (matters == NULL || matters(w.p)) {
-            (void)(value == NULL ? unsetenv(w.variable) : setenv(w.variable, value, 1));
+        if (matters == nullptr || matters(w.p)) {
+            (void)(value == nullptr ? unsetenv(w.variable) : setenv(w.variable, value, 1));
         }
     }
 }
@@ -109,7 +109,7 @@ restore_own_part(const struct ocf_ctx *ctx, const char *set, size_t len)
     if (!ocf_own_part(ctx, set, len, &own)) {
         return false;
     }
-    ocf_set_params(ctx, &own, NULL);
+    ocf_set_params(ctx, &own, nullptr);
     return true;
 }
 
@@ -121,7 +121,7 @@ ocf_restore_params(const struct ocf_ctx *ctx)
     if (!ocf_entry_get(ctx, OCF_PARAMS_KEY, &kept)) {
         return false;
     }
-    ocf_set_params(ctx, &kept, NULL);
+    ocf_set_params(ctx, &kept, nullptr);
     return true;
 }
 
@@ -160,11 +160,11 @@ ocf_load_stored(const struct ocf_ctx *ctx, const char *what, param_filter *matte
 {
     OCF_BUF struct buf set = BUF_INIT_SECRET(CACHE_ENTRY_MAX);
 
-    if (!ocf_entry_get(ctx, what, &set) || find_change(ctx, &set, needs_restart) != NULL ||
-        find_change(ctx, &set, matters) == NULL) {
+    if (!ocf_entry_get(ctx, what, &set) || find_change(ctx, &set, needs_restart) != nullptr ||
+        find_change(ctx, &set, matters) == nullptr) {
         return false;
     }
     ocf_set_params(ctx, &set, matters);
     memset(ctx->params, 0, ctx->agent->params_size);
-    return param_load(ctx->agent->metadata.tables, ctx->params, &(struct err){0}) == 0;
+    return param_load(ctx->agent->metadata.tables, ctx->params, &(struct err){}) == 0;
 }

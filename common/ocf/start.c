@@ -21,6 +21,7 @@
 #include "base/log.h"
 #include "ocf/actions.h"
 #include "ocf/copy_guard.h"
+#include "ocf/link.h"
 #include "ocf/region_guard.h"
 #include "ocf/restart.h"
 #include "ocf/rivals.h"
@@ -29,16 +30,16 @@
 #include <sys/param.h>
 
 /* The pause between two probes doubles each time, from POLL_FIRST_MS to POLL_MAX_MS. */
-#define POLL_FIRST_MS 200
-#define POLL_MAX_MS   2000
+constexpr int POLL_FIRST_MS = 200;
+constexpr int POLL_MAX_MS = 2000;
 
 /* After a longer start, the attempts to end old connections may be used up, so they begin again. */
-#define SLOW_START_MS 10000
+constexpr int SLOW_START_MS = 10000;
 
-#define RELOAD_UNKNOWN_MS 15000 /* maximum time of a reload while AWS does not answer */
+constexpr int RELOAD_UNKNOWN_MS = 15000; /* maximum time of a reload while AWS does not answer */
 
 /* A start shows its error to `ocf-aws status` after this time, and then at this interval. */
-#define SHOW_ERROR_MS 10000
+constexpr int SHOW_ERROR_MS = 10000;
 
 struct waiting {
     struct ocf_ctx *ctx;
@@ -64,8 +65,8 @@ struct start {
 static bool
 may_end_move(const struct waiting *w)
 {
-    if (w == NULL || w->move != LEASE_MOVE_BACK) {
-        return w != NULL && w->move == LEASE_MOVE_AWAY;
+    if (w == nullptr || w->move != LEASE_MOVE_BACK) {
+        return w != nullptr && w->move == LEASE_MOVE_AWAY;
     }
     return !w->must_wait && (w->ctx->is_restart || !w->has_read);
 }
@@ -76,7 +77,7 @@ note_error(void *arg, const struct err *e)
 {
     struct waiting *w = arg;
 
-    if (w != NULL && e->code < 0 &&
+    if (w != nullptr && e->code < 0 &&
         deadline_now_ms(w->ctx->deadline) - w->shown_ms >= SHOW_ERROR_MS) {
         ocf_show_awaited(w->ctx, e);
         w->ctx->is_restart = !w->must_wait && restart_is_proven(w->ctx, w->last_run);
@@ -126,7 +127,7 @@ acquire_if_due(struct ocf_ctx *ctx, struct start *s, enum ocf_state local, struc
     uint64_t now_ms = deadline_now_ms(ctx->deadline);
     bool rewrite = ctx->operation == OCF_OP_START && (local == OCF_INACTIVE || is_unconfirmed(s));
     bool was_accepted = s->n_acquires == 0 || s->last == OCF_ACQUIRE_ACCEPTED;
-    struct err e = {0};
+    struct err e = {};
 
     if (s->last == OCF_ACQUIRE_ACCEPTED && now_ms - s->acquired_ms < OCF_READ_LAG_MS) {
         return 0;
@@ -233,9 +234,9 @@ note_probe(const struct ocf_ctx *ctx, struct start *s, const struct ocf_probe *p
 static void
 note_read(const struct ocf_ctx *ctx, struct waiting *w, const struct ocf_probe *p)
 {
-    if (w != NULL && p->state != OCF_UNKNOWN) {
+    if (w != nullptr && p->state != OCF_UNKNOWN) {
         w->has_read = true;
-        w->must_wait = w->must_wait || link_state(ctx, &(struct err){0}) != OCF_ACTIVE;
+        w->must_wait = w->must_wait || link_state(ctx, &(struct err){}) != OCF_ACTIVE;
     }
 }
 
@@ -255,14 +256,14 @@ enum { STARTED_WITHOUT_AWS = 1, KEEP_WAITING };
 static int
 end_move(struct ocf_ctx *ctx, struct waiting *w, const struct start *s, struct err *why)
 {
-    struct err e = {0};
+    struct err e = {};
 
     if (w->move == LEASE_MOVE_AWAY && s->last != OCF_ACQUIRE_ACCEPTED) {
         return end_waiting(ctx, s, -ERR_DEADLINE, why);
     }
     /* The stop may have released an address before the API failed. */
     if (w->move == LEASE_MOVE_BACK &&
-        ((ctx->agent->links->shown_by_imds != NULL && link_ask_imds(ctx, SHOW_ERROR_MS) != 1) ||
+        ((ctx->agent->links->shown_by_imds != nullptr && link_ask_imds(ctx, SHOW_ERROR_MS) != 1) ||
          ocf_ask_guard(ctx, &e) < 0 || ctx->agent->acquire_local(ctx, &e) < 0)) {
         w->must_wait = true;
         return KEEP_WAITING;
@@ -321,7 +322,7 @@ check_traffic(struct ocf_ctx *ctx)
 {
     struct ocf_probe p = {.state = OCF_ACTIVE, .local = OCF_ACTIVE};
 
-    if (ctx->agent->check_traffic != NULL) {
+    if (ctx->agent->check_traffic != nullptr) {
         ctx->agent->check_traffic(ctx, &p);
     }
     if (p.state != OCF_ACTIVE) {
@@ -342,13 +343,13 @@ report_failure(const struct ocf_ctx *ctx, bool is_out_of_time, struct err *why)
     } else if (is_out_of_time && !is_late) {
         (void)err_add_detail(why, "until the start timeout");
     }
-    ocf_report(ctx, LOG_ERR, CLIENTS_NOT_HERE, is_late ? "timed out" : NULL, why);
+    ocf_report(ctx, LOG_ERR, CLIENTS_NOT_HERE, is_late ? "timed out" : nullptr, why);
 }
 
 int
 ocf_start(struct ocf_ctx *ctx)
 {
-    struct err why = {0};
+    struct err why = {};
     uint64_t begun_ms = deadline_now_ms(ctx->deadline);
     OCF_BUF struct buf last_run = BUF_INIT(CACHE_ENTRY_MAX);
     struct waiting w = {.ctx = ctx, .last_run = &last_run, .shown_ms = begun_ms};
@@ -359,8 +360,8 @@ ocf_start(struct ocf_ctx *ctx)
     http_retry_watch(note_error, &w);
     ctx->left_links = &left;
     rc = start_until_active(ctx, &w, &why);
-    ctx->left_links = NULL;
-    http_retry_watch(NULL, NULL);
+    ctx->left_links = nullptr;
+    http_retry_watch(nullptr, nullptr);
     if (rc < 0) {
         report_failure(ctx, rc == -ERR_DEADLINE && w.move != LEASE_MOVE_AWAY, &why);
         return result_exit_code_of_error(rc == -ERR_DEADLINE || why.code == 0 ? rc : why.code);
@@ -395,12 +396,12 @@ ocf_reload(struct ocf_ctx *ctx)
 {
     struct deadline whole = ctx->deadline;
     struct ocf_probe p;
-    struct err why = {0};
+    struct err why = {};
 
     ctx->deadline = deadline_cap(whole, RELOAD_UNKNOWN_MS);
     ocf_probe(ctx, &p);
     if (p.local == OCF_INACTIVE) {
-        ocf_report(ctx, LOG_ERR, CLIENTS_NOT_HERE, NULL, &p.why);
+        ocf_report(ctx, LOG_ERR, CLIENTS_NOT_HERE, nullptr, &p.why);
         return PCMK_OCF_NOT_RUNNING;
     }
     if (p.state == OCF_UNKNOWN) {
@@ -408,7 +409,7 @@ ocf_reload(struct ocf_ctx *ctx)
     } else {
         ctx->deadline = whole;
     }
-    if (start_until_active(ctx, NULL, &why) < 0) {
+    if (start_until_active(ctx, nullptr, &why) < 0) {
         ocf_report(ctx, LOG_WARNING, CLIENTS_UNKNOWN, "not reloaded", &why);
     } else {
         check_traffic(ctx);

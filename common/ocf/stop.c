@@ -9,7 +9,8 @@
 
 #include <crm/common/results.h>
 
-#define RELEASE_REMOTE_MS 10000 /* maximum wait for AWS, so that the stop does not time out */
+/* Maximum wait for AWS, so that the stop does not time out. */
+constexpr int RELEASE_REMOTE_MS = 10000;
 
 /*
  * Check whether the stop cannot know what to release. Pacemaker passes no parameters for a deleted
@@ -21,10 +22,10 @@ lacks_parameters(const struct ocf_ctx *ctx)
     bool needs_any = false;
 
     for (struct param_walk w = {.table = ctx->agent->metadata.tables}; param_next(&w);) {
-        if (getenv(w.variable) != NULL) {
+        if (getenv(w.variable) != nullptr) {
             return false;
         }
-        needs_any = needs_any || w.p->unique_group != NULL;
+        needs_any = needs_any || w.p->unique_group != nullptr;
     }
     return needs_any;
 }
@@ -34,7 +35,7 @@ ocf_stop(struct ocf_ctx *ctx)
 {
     const struct deadline whole = ctx->deadline;
     const bool is_blind = lacks_parameters(ctx);
-    struct err e = {0};
+    struct err e = {};
     int rc = ctx->agent->release_local(ctx, &e);
     bool is_stopped = rc >= 0;
 
@@ -42,7 +43,7 @@ ocf_stop(struct ocf_ctx *ctx)
         no_memory_exits_with(PCMK_OCF_OK); /* Pacemaker fences a node after a failed stop */
         ocf_forget_unknown(ctx);
     }
-    if (is_stopped && !is_blind && ctx->agent->release_remote != NULL) {
+    if (is_stopped && !is_blind && ctx->agent->release_remote != nullptr) {
         ctx->deadline = deadline_cap(ctx->deadline, RELEASE_REMOTE_MS);
         rc = ctx->agent->release_remote(ctx, &e);
     }

@@ -38,7 +38,7 @@ is_standby(const struct survey *s, const struct cluster_node *node)
     return strcmp(node->name, ocf_node()) != 0 && (node->is_member || node->corosync_id == 0) &&
            cluster_view_is_online(s->view, node->name) &&
            xml_select(s->cib.status, "node_state[@uname='%s']/lrm/*/*[@id='%s']/*[@op-status=0]",
-                      node->name, s->ctx->instance) != NULL;
+                      node->name, s->ctx->instance) != nullptr;
 }
 
 static bool
@@ -67,14 +67,14 @@ is_claimed(const struct survey *s, const struct link *l, struct rival other)
     OCF_FREE const struct xml_node **all = resource_primitives(s->cib.resources);
     const struct link_ops *ops = s->ctx->agent->links;
 
-    for (size_t i = 0; all[i] != NULL; i++) {
+    for (size_t i = 0; all[i] != nullptr; i++) {
         other.resource = all[i];
         other.id = resource_id(all[i]);
         if (all[i] == resource_find(&s->cib, s->ctx->instance) ||
             !cluster_view_is_active(s->view, other.id)) {
             continue;
         }
-        if ((ops->is_held != NULL && ops->is_held(s->ctx, l, &other)) ||
+        if ((ops->is_held != nullptr && ops->is_held(s->ctx, l, &other)) ||
             (rival_is(&other, "aws-vpc-move-ip") &&
              rival_lists_address(&other, "ip", &l->address))) {
             log_info("monitor: %s; leaving it to %s", l->text, other.id);
@@ -107,7 +107,7 @@ ocf_choose_strays(struct ocf_ctx *ctx, bool *ret)
 {
     OCF_CLEANUP(survey_done) struct survey s = {.ctx = ctx};
     bool has_any = false;
-    struct err e = {0};
+    struct err e = {};
 
     for (size_t i = 0; i < ctx->links.n; i++) {
         has_any = has_any || may_be_stray(&ctx->links.items[i]);

@@ -5,9 +5,9 @@
  */
 #include "base/log.h"
 #include "base/text.h"
-#include "check/finding_text.h"
-#include "check/validation.h"
 #include "cluster/daemon_environment.h"
+#include "findings/finding_text.h"
+#include "findings/validation.h"
 #include "ocf/actions.h"
 #include "ocf/region_guard.h"
 
@@ -15,7 +15,7 @@
 #include <stdio.h>
 #include <strings.h>
 
-#define VALUE_SHOWN_MAX 60
+constexpr int VALUE_SHOWN_MAX = 60;
 
 /* Whether a variable is set by Pacemaker or the OCF standard, and not by the user. */
 static bool
@@ -40,7 +40,7 @@ warn_of_unknown(const struct ocf_ctx *ctx, const char *name, const char *value)
     const char *near = param_nearest(agent->tables, name);
     OCF_FREE char *shown = must_have(strndup(value, VALUE_SHOWN_MAX));
 
-    if (near == NULL) { /* the value may be a secret, so do not print it */
+    if (near == nullptr) { /* the value may be a secret, so do not print it */
         OCF_FINDING(ctx, "unknown-parameter", "parameter", name, "agent", agent->name);
     } else if (strcmp(near, name) != 0) {
         OCF_FINDING(ctx, "misspelt-parameter", "parameter", name, "value", shown, "agent",
@@ -63,8 +63,8 @@ warn_of_clear_url(const struct ocf_ctx *ctx, const char *name, const char *url)
     if (strncasecmp(url, "http://", 7) == 0) {
         char shown[128];
 
-        (void)snprintf(shown, sizeof(shown), "%s%.100s", rest == NULL ? "" : "http://...@",
-                       rest == NULL ? url : rest);
+        (void)snprintf(shown, sizeof(shown), "%s%.100s", rest == nullptr ? "" : "http://...@",
+                       rest == nullptr ? url : rest);
         OCF_FINDING(ctx, "unencrypted-endpoint", "parameter", name, "url", shown);
         log_warning("validate-all: %s: requests to AWS are not encrypted", name);
     }
@@ -75,12 +75,12 @@ check_environment(const struct ocf_ctx *ctx)
 {
     const char *url = ctx->aws_params->client.endpoint_url;
 
-    for (char **entry = environ; *entry != NULL; entry++) {
+    for (char **entry = environ; *entry != nullptr; entry++) {
         const char *value = strchr(*entry, '=');
         char variable[80];
         const char *name = variable + strlen(PARAM_PREFIX);
 
-        if (value == NULL) {
+        if (value == nullptr) {
             continue;
         }
         (void)snprintf(variable, sizeof(variable), "%.*s", (int)(value - *entry), *entry);
@@ -88,11 +88,11 @@ check_environment(const struct ocf_ctx *ctx)
             warn_of_unknown(ctx, name, value + 1);
         }
         /* Without the parameter endpoint_url, the environment may have a URL for each service. */
-        if (url == NULL && text_begins_with(variable, "AWS_ENDPOINT_URL")) {
+        if (url == nullptr && text_begins_with(variable, "AWS_ENDPOINT_URL")) {
             warn_of_clear_url(ctx, variable, value + 1);
         }
     }
-    if (url != NULL) {
+    if (url != nullptr) {
         warn_of_clear_url(ctx, "endpoint_url", url);
     }
 }
@@ -110,7 +110,7 @@ ocf_adopt_environment(const struct ocf_ctx *ctx)
 void
 ocf_print_findings(const struct ocf_ctx *ctx)
 {
-    if (ctx->findings != NULL && validation_is_asked()) {
+    if (ctx->findings != nullptr && validation_is_asked()) {
         validation_print(ctx->findings);
     }
 }
@@ -118,7 +118,7 @@ ocf_print_findings(const struct ocf_ctx *ctx)
 int
 ocf_validate(struct ocf_ctx *ctx)
 {
-    const struct finding *worst = NULL;
+    const struct finding *worst = nullptr;
     char reason[EXIT_REASON_MAX + 1];
 
     if (ocf_is_asked_for_location(ctx)) {
@@ -129,18 +129,18 @@ ocf_validate(struct ocf_ctx *ctx)
         return PCMK_OCF_OK;
     }
     /* A program that asks for the findings checks the cluster once, for all resources. */
-    if (ctx->agent->check_cluster != NULL && !validation_is_asked()) {
-        struct findings of_cluster = {0};
+    if (ctx->agent->check_cluster != nullptr && !validation_is_asked()) {
+        struct findings of_cluster = {};
 
         ctx->agent->check_cluster(ctx->instance, &ctx->client, ctx->deadline, &of_cluster);
         ocf_take_findings(ctx, &of_cluster);
     }
-    if (ctx->agent->preflight != NULL) {
+    if (ctx->agent->preflight != nullptr) {
         ctx->agent->preflight(ctx);
     }
     ocf_follow_connections(ctx);
     worst = findings_worst_exit(ctx->findings);
-    if (worst == NULL) {
+    if (worst == nullptr) {
         return PCMK_OCF_OK;
     }
     finding_reason(worst, reason);

@@ -8,7 +8,7 @@
 #include <ftw.h>
 #include <sys/stat.h>
 
-#define MONO_START_MS 1000000
+constexpr int MONO_START_MS = 1000000;
 
 /* --- clock --------------------------------------------------------------------------------- */
 
@@ -29,11 +29,10 @@ clock_wall_s(void *arg)
 }
 
 static int
-clock_sleep_ms(void *arg, uint64_t ms, int cancel_fd)
+clock_sleep_ms(void *arg, uint64_t ms, int)
 {
     struct fake *f = arg;
 
-    (void)cancel_fd;
     f->n_sleeps++;
     if (f->n_sleeps == f->cancel_sleep) {
         return -ERR_CANCELLED;
@@ -65,7 +64,7 @@ record(struct fake *f, const struct http_request *q)
     assert_true(q->n_headers <= HTTP_HEADERS_MAX);
     *r = (struct fake_request){.method = must_have(strdup(q->method)),
                                .url = must_have(strdup(q->url)),
-                               .body = strndup(q->body == NULL ? "" : q->body, q->body_len),
+                               .body = strndup(q->body == nullptr ? "" : q->body, q->body_len),
                                .n_headers = q->n_headers,
                                .batch = f->n_waves,
                                .at_ms = f->mono_ms,
@@ -84,7 +83,7 @@ static bool
 has_header_part(const struct fake_request *q, const char *part)
 {
     for (size_t i = 0; i < q->n_headers; i++) {
-        if (strstr(q->headers[i], part) != NULL) {
+        if (strstr(q->headers[i], part) != nullptr) {
             return true;
         }
     }
@@ -94,11 +93,11 @@ has_header_part(const struct fake_request *q, const char *part)
 static bool
 fits(const struct fake_rule *rule, const struct fake_request *q)
 {
-    return (rule->method == NULL || strcmp(rule->method, q->method) == 0) &&
-           (rule->url == NULL || strstr(q->url, rule->url) != NULL) &&
-           (rule->body == NULL || strstr(q->body, rule->body) != NULL) &&
-           (rule->action == NULL || strstr(q->body, rule->action) != NULL) &&
-           (rule->header == NULL || has_header_part(q, rule->header));
+    return (rule->method == nullptr || strcmp(rule->method, q->method) == 0) &&
+           (rule->url == nullptr || strstr(q->url, rule->url) != nullptr) &&
+           (rule->body == nullptr || strstr(q->body, rule->body) != nullptr) &&
+           (rule->action == nullptr || strstr(q->body, rule->action) != nullptr) &&
+           (rule->header == nullptr || has_header_part(q, rule->header));
 }
 
 static const struct fake_rule *
@@ -114,17 +113,17 @@ find_rule(struct fake *f, const struct fake_request *q)
     }
     fail_msg("no rule of the script matches request %zu: %s %s %s", f->n_requests, q->method,
              q->url, q->body);
-    return NULL;
+    return nullptr;
 }
 
 uint64_t
 fake_answer(const struct fake_rule *rule, struct http_exchange *x, struct deadline d)
 {
     uint64_t left_ms = deadline_left_ms(deadline_cap(d, x->request.attempt_ms));
-    size_t len = rule->answer == NULL ? 0 : strlen(rule->answer);
+    size_t len = rule->answer == nullptr ? 0 : strlen(rule->answer);
 
     http_exchange_done(x);
-    x->error = (struct err){0};
+    x->error = (struct err){};
     x->answer.body = x->request.secret ? BUF_INIT_SECRET(x->request.max_answer)
                                        : BUF_INIT(x->request.max_answer);
     x->answer.sent = true;
@@ -140,7 +139,7 @@ fake_answer(const struct fake_rule *rule, struct http_exchange *x, struct deadli
     x->answer.status = rule->status;
     x->answer.date_s = rule->date_s;
     (void)snprintf(x->answer.request_id, sizeof(x->answer.request_id), "%s",
-                   rule->request_id == NULL ? "" : rule->request_id);
+                   rule->request_id == nullptr ? "" : rule->request_id);
     if (buf_add(&x->answer.body, rule->answer, rule->answer_len > 0 ? rule->answer_len : len) < 0) {
         (void)err_set(&x->error, ERR_TOO_BIG, "fake: answer too large");
     }
@@ -155,7 +154,7 @@ send_fake(void *arg, struct http_exchange *const *exchanges, size_t n, struct de
 
     f->n_waves++;
     for (size_t i = 0; i < n; i++) {
-        const struct fake_rule *rule = NULL;
+        const struct fake_rule *rule = nullptr;
         uint64_t took_ms = 0;
 
         record(f, &exchanges[i]->request);
@@ -188,7 +187,7 @@ fake_header(const struct fake_request *q, const char *name)
             return q->headers[i] + len + 1 + strspn(q->headers[i] + len + 1, " ");
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 size_t
@@ -197,7 +196,8 @@ fake_count(const struct fake *f, const char *part)
     size_t n = 0;
 
     for (size_t i = 0; i < f->n_requests; i++) {
-        n += strstr(f->requests[i].url, part) != NULL || strstr(f->requests[i].body, part) != NULL;
+        n += strstr(f->requests[i].url, part) != nullptr ||
+             strstr(f->requests[i].body, part) != nullptr;
     }
     return n;
 }
@@ -207,14 +207,14 @@ fake_count(const struct fake *f, const char *part)
 void
 fake_env(const char *name, const char *value)
 {
-    assert_int_equal(value == NULL ? unsetenv(name) : setenv(name, value, 1), 0);
+    assert_int_equal(value == nullptr ? unsetenv(name) : setenv(name, value, 1), 0);
 }
 
 /* Remove the settings of the user who runs the tests, and those of the test before. */
 static void
 clean_environment(void)
 {
-    for (size_t i = 0; environ[i] != NULL;) {
+    for (size_t i = 0; environ[i] != nullptr;) {
         OCF_FREE char *name = must_have(strndup(environ[i], strcspn(environ[i], "=")));
         bool is_setting = strncmp(name, "AWS_", 4) == 0 || strncmp(name, "OCF_RESKEY_", 11) == 0;
 
@@ -242,23 +242,18 @@ fake_file(struct fake *f, const char *name, const char *text)
 }
 
 static int
-remove_one(const char *path, const struct stat *st, int type, struct FTW *where)
+remove_one(const char *path, const struct stat *, int, struct FTW *)
 {
-    (void)st;
-    (void)type;
-    (void)where;
     return remove(path);
 }
 
 /* --- the fixture ---------------------------------------------------------------------------- */
 
 static int
-get_keys(void *arg, bool renew, struct deadline d, const struct aws_credentials **ret,
-         struct err *e)
+get_keys(void *arg, bool renew, struct deadline, const struct aws_credentials **ret, struct err *e)
 {
     struct fake *f = arg;
 
-    (void)d;
     f->n_gets++;
     f->n_renewals += renew ? 1 : 0;
     if (renew && f->renew_error < 0) {
@@ -289,7 +284,7 @@ fake_setup(void **state)
                                       .region = FAKE_REGION,
                                       .attempt_ms = 5000};
     (void)snprintf(f->dir, sizeof(f->dir), "%s", P_tmpdir "/ocf-aws-test-XXXXXX");
-    if (mkdtemp(f->dir) == NULL) {
+    if (mkdtemp(f->dir) == nullptr) {
         return -1;
     }
     fake_env("HOME", f->dir);
@@ -308,8 +303,9 @@ count_unused(const struct fake *f)
 
         if (times != FAKE_ALWAYS && f->used[i] < times) {
             print_error("rule %zu of the script was used %u times instead of %u: %s %s %s\n", i,
-                        f->used[i], times, rule->method == NULL ? "*" : rule->method,
-                        rule->url == NULL ? "*" : rule->url, rule->body == NULL ? "*" : rule->body);
+                        f->used[i], times, rule->method == nullptr ? "*" : rule->method,
+                        rule->url == nullptr ? "*" : rule->url,
+                        rule->body == nullptr ? "*" : rule->body);
             unused++;
         }
     }
@@ -347,16 +343,16 @@ void
 fake_file_below(const char *dir, const char *name, const char *text)
 {
     char path[PATH_MAX];
-    FILE *file = NULL;
+    FILE *file = nullptr;
 
     (void)snprintf(path, sizeof(path), "%s/%s", dir, name);
-    for (char *c = strchr(path + 1, '/'); c != NULL; c = strchr(c + 1, '/')) {
+    for (char *c = strchr(path + 1, '/'); c != nullptr; c = strchr(c + 1, '/')) {
         *c = '\0';
         (void)mkdir(path, 0700);
         *c = '/';
     }
     (void)unlink(path);
-    if (text != NULL) {
+    if (text != nullptr) {
         file = must_have(fopen(path, "we"));
         (void)fputs(text, file);
         assert_int_equal(fclose(file), 0);

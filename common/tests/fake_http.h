@@ -15,14 +15,14 @@
  * credentials, and a temporary directory.
  */
 
-#define FAKE_WALL_S       INT64_C(1795262400) /* 2026-11-21T12:00:00Z, when a test begins */
-#define FAKE_ALWAYS       UINT_MAX /* for rule.times: any number of requests, also none */
-#define FAKE_REQUESTS_MAX 1024
-#define FAKE_REGION       "ap-northeast-1"
-#define FAKE_KEY_ID       "AKIDEXAMPLE"
-#define FAKE_SECRET       "wJalrXUtnFEMI/K7MDENG+bPxRfiCYEXAMPLEKEY"
-#define FAKE_NEW_KEY_ID   "AKIDRENEWED"
-#define FAKE_NEW_TOKEN    "renewed-token"
+constexpr int64_t FAKE_WALL_S = 1795262400; /* 2026-11-21T12:00:00Z, when a test begins */
+#define FAKE_ALWAYS UINT_MAX                /* for rule.times: any number of requests, also none */
+constexpr int FAKE_REQUESTS_MAX = 1024;
+#define FAKE_REGION     "ap-northeast-1"
+#define FAKE_KEY_ID     "AKIDEXAMPLE"
+#define FAKE_SECRET     "wJalrXUtnFEMI/K7MDENG+bPxRfiCYEXAMPLEKEY"
+#define FAKE_NEW_KEY_ID "AKIDRENEWED"
+#define FAKE_NEW_TOKEN  "renewed-token"
 
 /*
  * One rule of the script. A request uses the first rule that matches and is not used up. A test

@@ -2,8 +2,9 @@
 /* Make the context of an agent on a simulated EC2 instance. fake_http.c answers the requests. */
 #include "fake_instance.h"
 
-#include "check/finding_text.h"
+#include "findings/finding_text.h"
 #include "ocf/actions.h"
+#include "ocf/link.h"
 
 #include <sys/mman.h>
 
@@ -14,7 +15,7 @@ fake_instance_init(struct fake *f, struct ocf_ctx *ctx, const struct ocf_agent *
         .client = {.metadata_url = FAKE_IMDS, .api_timeout_ms = 5000}};
     static const struct ocf_agent nameless = {.metadata = {.name = "test-agent"}};
 
-    *ctx = (struct ocf_ctx){.agent = agent == NULL ? &nameless : agent,
+    *ctx = (struct ocf_ctx){.agent = agent == nullptr ? &nameless : agent,
                             .aws_params = &params,
                             .instance = "vip",
                             .operation = OCF_OP_MONITOR,
@@ -48,7 +49,7 @@ fake_instance_exit_code(const struct ocf_ctx *ctx)
 {
     const struct finding *worst = findings_worst_exit(ctx->findings);
 
-    return worst == NULL ? 0 : finding_exit_code(worst);
+    return worst == nullptr ? 0 : finding_exit_code(worst);
 }
 
 const char *
@@ -58,7 +59,7 @@ fake_instance_exit_reason(const struct ocf_ctx *ctx)
     const struct finding *worst = findings_worst_exit(ctx->findings);
 
     reason[0] = '\0';
-    if (worst != NULL) {
+    if (worst != nullptr) {
         finding_reason(worst, reason);
     }
     return reason;
@@ -71,7 +72,7 @@ fake_instance_print(struct findings *list)
     struct fake_instance_stderr capture;
 
     fake_instance_stderr_begin(&capture);
-    ocf_take_findings(&(const struct ocf_ctx){0}, list);
+    ocf_take_findings(&(const struct ocf_ctx){}, list);
     fake_instance_stderr_end(&capture, text, sizeof(text));
     return text;
 }

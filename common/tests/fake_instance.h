@@ -21,18 +21,9 @@
 #define FAKE_ANOTHER "eni-0fedcba9876543210" /* the ENI of another node */
 
 /* Rules for the script. */
-#define IMDS_GIVES_TOKEN                                                                           \
-    {                                                                                              \
-        .method = "PUT", .status = 200, .answer = "imds-token"                                     \
-    }
-#define IMDS_GIVES(path, text)                                                                     \
-    {                                                                                              \
-        .url = FAKE_IMDS path, .status = 200, .answer = (text)                                     \
-    }
-#define IMDS_LACKS(path)                                                                           \
-    {                                                                                              \
-        .url = FAKE_IMDS path, .status = 404                                                       \
-    }
+#define IMDS_GIVES_TOKEN       {.method = "PUT", .status = 200, .answer = "imds-token"}
+#define IMDS_GIVES(path, text) {.url = FAKE_IMDS path, .status = 200, .answer = (text)}
+#define IMDS_LACKS(path)       {.url = FAKE_IMDS path, .status = 404}
 #define IMDS_GIVES_IDS                                                                             \
     IMDS_GIVES(FAKE_MACS "interface-id", FAKE_ENI), IMDS_GIVES(FAKE_MACS "vpc-id", FAKE_VPC),      \
         IMDS_GIVES(FAKE_MACS "subnet-id", FAKE_SUBNET)

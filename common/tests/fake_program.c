@@ -8,19 +8,18 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
-#define PATH_SIZE 4096
+constexpr int PATH_SIZE = 4096;
 
 static char directory[] = "/tmp/fake-program-XXXXXX";
 static char host_path[PATH_SIZE];
 
 int
-fake_program_setup(void **state)
+fake_program_setup(void **)
 {
     char path[PATH_SIZE + sizeof(directory)];
 
-    (void)state;
     (void)snprintf(host_path, sizeof(host_path), "%s", getenv("PATH"));
-    if (mkdtemp(directory) == NULL) {
+    if (mkdtemp(directory) == nullptr) {
         return -1;
     }
     (void)snprintf(path, sizeof(path), "%s:%s", directory, host_path);
@@ -28,18 +27,14 @@ fake_program_setup(void **state)
 }
 
 static int
-remove_one(const char *path, const struct stat *s, int type, struct FTW *f)
+remove_one(const char *path, const struct stat *, int, struct FTW *)
 {
-    (void)s;
-    (void)type;
-    (void)f;
     return remove(path);
 }
 
 int
-fake_program_teardown(void **state)
+fake_program_teardown(void **)
 {
-    (void)state;
     (void)setenv("PATH", host_path, 1);
     return nftw(directory, remove_one, 4, FTW_DEPTH | FTW_PHYS);
 }
@@ -48,7 +43,7 @@ void
 fake_program(const char *name, const char *script)
 {
     char file[128];
-    FILE *out = NULL;
+    FILE *out = nullptr;
 
     (void)snprintf(file, sizeof(file), "%s/%s", directory, name);
     out = fopen(file, "we");
@@ -64,12 +59,12 @@ fake_program_arguments(void)
 {
     static char text[4096];
     char file[128];
-    FILE *in = NULL;
+    FILE *in = nullptr;
     size_t n = 0;
 
     (void)snprintf(file, sizeof(file), "%s/arguments", directory);
     in = fopen(file, "re");
-    if (in != NULL) {
+    if (in != nullptr) {
         n = fread(text, 1, sizeof(text) - 1, in);
         (void)fclose(in);
         (void)unlink(file);

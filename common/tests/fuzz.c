@@ -9,9 +9,9 @@
 #include <signal.h>
 #include <sys/random.h>
 
-#define REQUESTS_MAX 32       /* then the deadline passes, to end loops over pages or retries */
-#define DEADLINE_MS  600000   /* on the fake clock */
-#define NO_TIME_MS   86400000 /* longer than every deadline */
+constexpr int REQUESTS_MAX = 32; /* then the deadline passes, to end loops over pages or retries */
+constexpr int DEADLINE_MS = 600000;  /* on the fake clock */
+constexpr int NO_TIME_MS = 86400000; /* longer than every deadline */
 
 static struct fake *fake;
 static uint64_t start_ms;
@@ -33,11 +33,11 @@ tear_down(void)
     (void)fake_teardown(&state);
 }
 
-_Noreturn void
+[[noreturn]] void
 fuzz_fail(const char *file, int line, const char *what)
 {
     (void)fprintf(stderr, "%s:%d: check failed: %s\n", file, line, what);
-    if (fake != NULL) {
+    if (fake != nullptr) {
         tear_down();
     }
     abort();
@@ -73,7 +73,7 @@ fuzz_say_addr(struct buf *trace, const struct addr *a)
 void
 fuzz_line(const char *text)
 {
-    FUZZ_CHECK(mbstowcs(NULL, text, 0) != (size_t)-1);
+    FUZZ_CHECK(mbstowcs(nullptr, text, 0) != (size_t)-1);
     for (const char *s = text; *s != '\0'; s++) {
         FUZZ_CHECK((unsigned char)*s >= ' ' && *s != 0x7f);
     }
@@ -117,9 +117,8 @@ fuzz_error(struct buf *trace, int rc, const struct err *e)
 /* Replaces the function of libc, so that the random pauses between retries are the same each time.
  */
 ssize_t
-getrandom(void *buffer, size_t len, unsigned flags)
+getrandom(void *buffer, size_t len, unsigned)
 {
-    (void)flags;
     memset(buffer, 0x55, len);
     return (ssize_t)len;
 }
@@ -130,16 +129,16 @@ bool
 fuzz_next_piece(const char **rest, size_t *rest_len, const char **ret, size_t *ret_len)
 {
     static const char cut[] = "\n" FUZZ_CUT "\n";
-    const char *end = NULL;
+    const char *end = nullptr;
 
-    if (*rest == NULL) {
+    if (*rest == nullptr) {
         return false;
     }
     end = memmem(*rest, *rest_len, cut, strlen(cut));
     *ret = *rest;
-    *ret_len = end == NULL ? *rest_len : (size_t)(end - *rest);
-    *rest_len -= end == NULL ? *rest_len : *ret_len + strlen(cut);
-    *rest = end == NULL ? NULL : end + strlen(cut);
+    *ret_len = end == nullptr ? *rest_len : (size_t)(end - *rest);
+    *rest_len -= end == nullptr ? *rest_len : *ret_len + strlen(cut);
+    *rest = end == nullptr ? nullptr : end + strlen(cut);
     return true;
 }
 
@@ -180,7 +179,7 @@ static struct fake_rule
 rule_of(const char *piece, size_t len)
 {
     const char *newline = memchr(piece, '\n', len);
-    size_t head_len = newline == NULL ? len : (size_t)(newline - piece);
+    size_t head_len = newline == nullptr ? len : (size_t)(newline - piece);
     struct fake_rule rule = {.status = 200, .answer = piece, .answer_len = len};
     static char head[128];
     static char id[HTTP_REQUEST_ID_MAX];
@@ -202,15 +201,14 @@ rule_of(const char *piece, size_t len)
     rule.status = status;
     rule.date_s = date_s;
     rule.request_id = id;
-    rule.answer = newline == NULL ? "" : newline + 1;
-    rule.answer_len = newline == NULL ? 0 : len - head_len - 1;
+    rule.answer = newline == nullptr ? "" : newline + 1;
+    rule.answer_len = newline == nullptr ? 0 : len - head_len - 1;
     return rule;
 }
 
 static int
-send_fake(void *arg, struct http_exchange *const *exchanges, size_t n, struct deadline d)
+send_fake(void *, struct http_exchange *const *exchanges, size_t n, struct deadline d)
 {
-    (void)arg;
     for (size_t i = 0; i < n; i++) {
         struct fake_rule rule;
 
@@ -262,8 +260,8 @@ empty_directory(int dir_fd)
     int fd = openat(dir_fd, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     DIR *dir = fdopendir(fd);
 
-    FUZZ_CHECK(dir != NULL);
-    for (struct dirent *entry = readdir(dir); entry != NULL; entry = readdir(dir)) {
+    FUZZ_CHECK(dir != nullptr);
+    for (struct dirent *entry = readdir(dir); entry != nullptr; entry = readdir(dir)) {
         if (strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0) {
             FUZZ_CHECK(unlinkat(dir_fd, entry->d_name, 0) == 0);
         }
@@ -276,7 +274,7 @@ fuzz_node(struct ocf_ctx *ret)
 {
     empty_directory(fake->cache.dir_fd);
     (void)fuzz_answers("", 0);
-    fake_instance_init(fake, ret, NULL);
+    fake_instance_init(fake, ret, nullptr);
     ret->deadline = fuzz_deadline();
 }
 
@@ -285,9 +283,9 @@ fuzz_node(struct ocf_ctx *ret)
 static void
 set_up(void)
 {
-    void *state = NULL;
+    void *state = nullptr;
 
-    FUZZ_CHECK(setlocale(LC_CTYPE, "C.UTF-8") != NULL);
+    FUZZ_CHECK(setlocale(LC_CTYPE, "C.UTF-8") != nullptr);
     FUZZ_CHECK(fake_setup(&state) == 0);
     fake = state;
     start_ms = fake->mono_ms;
@@ -312,9 +310,9 @@ restart_after_ticks(void)
 {
     struct sigaction action;
 
-    FUZZ_CHECK(sigaction(SIGALRM, NULL, &action) == 0);
+    FUZZ_CHECK(sigaction(SIGALRM, nullptr, &action) == 0);
     action.sa_flags |= SA_RESTART;
-    FUZZ_CHECK(sigaction(SIGALRM, &action, NULL) == 0);
+    FUZZ_CHECK(sigaction(SIGALRM, &action, nullptr) == 0);
 }
 
 int
@@ -326,12 +324,12 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         malloc(size + 1); /* exact size, so that AddressSanitizer finds reads beyond it */
     int free_fd = 0;
 
-    FUZZ_CHECK(text != NULL);
+    FUZZ_CHECK(text != nullptr);
     if (size > 0) {
         memcpy(text, data, size);
     }
     text[size] = '\0';
-    if (fake == NULL) {
+    if (fake == nullptr) {
         restart_after_ticks();
         set_up();
     }
@@ -346,7 +344,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
 /* --- mutations ------------------------------------------------------------------------------ */
 
-#define ELEMENTS_MAX 1024
+constexpr int ELEMENTS_MAX = 1024;
 
 /* The position of an XML element with its tags. */
 struct element {
@@ -368,7 +366,7 @@ behind_tag(const uint8_t *data, size_t size, size_t i)
 {
     const uint8_t *end = memchr(data + i, '>', size - i);
 
-    return end == NULL ? size : (size_t)(end - data) + 1;
+    return end == nullptr ? size : (size_t)(end - data) + 1;
 }
 
 static struct element
@@ -434,7 +432,7 @@ static size_t
 fill(uint8_t *data, size_t size, size_t max_size, struct element e)
 {
     const uint8_t *next = memchr(data + e.inner, '<', size - e.inner);
-    struct element text = {.begin = e.inner, .end = next == NULL ? size : (size_t)(next - data)};
+    struct element text = {.begin = e.inner, .end = next == nullptr ? size : (size_t)(next - data)};
     uint8_t filled[512];
     size_t len = text.end - text.begin;
 
@@ -450,7 +448,7 @@ size_t
 fuzz_mutate_xml(uint8_t *data, size_t size, size_t max_size, unsigned seed)
 {
     enum { DELETE, DOUBLE, MOVE, FILL, FILL_TOO, BYTES, BYTES_TOO, N_WAYS };
-    OCF_FREE uint8_t *copy = NULL;
+    OCF_FREE uint8_t *copy = nullptr;
     unsigned way = (unsigned)rand_r(&seed) % N_WAYS;
     struct element e;
     struct element to;
@@ -466,7 +464,7 @@ fuzz_mutate_xml(uint8_t *data, size_t size, size_t max_size, unsigned seed)
         return fill(data, size, max_size, e);
     }
     copy = malloc(e.end - e.begin);
-    if (copy == NULL) {
+    if (copy == nullptr) {
         return size;
     }
     memcpy(copy, data + e.begin, e.end - e.begin);

@@ -19,11 +19,11 @@
  * Source: LLVM documentation, "libFuzzer - a library for coverage-guided fuzz testing".
  */
 
-#define FUZZ_CUT       "%%"
-#define FUZZ_TRACE_MAX (8 * 1024 * 1024)
+#define FUZZ_CUT "%%"
+constexpr int FUZZ_TRACE_MAX = 8 * 1024 * 1024;
 
 /* Timeout for local sockets. It is long, because a pause of the machine is not a finding. */
-#define FUZZ_PATIENCE_MS 3600000
+constexpr int FUZZ_PATIENCE_MS = 3600000;
 
 /*!
  * \brief The target; \p text ends with a NUL, and reading beyond it is an error
@@ -38,7 +38,7 @@ size_t LLVMFuzzerCustomMutator(uint8_t *data, size_t size, size_t max_size, unsi
 size_t LLVMFuzzerMutate(uint8_t *data, size_t size, size_t max_size);
 
 /*! \brief Print the failed check and abort, which libFuzzer reports as a finding. */
-_Noreturn void fuzz_fail(const char *file, int line, const char *what);
+[[noreturn]] void fuzz_fail(const char *file, int line, const char *what);
 
 #define FUZZ_CHECK(condition)                                                                      \
     do {                                                                                           \

@@ -15,7 +15,6 @@
 #include <sched.h>
 #include <signal.h>
 #include <spawn.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -33,7 +32,7 @@
 /*! \brief Skip the test. `make check` shows the reason, which has the arguments of printf(). */
 #define skip_because(format, ...)                                                                  \
     do {                                                                                           \
-        print_message("[  REASON  ] " format "\n", ##__VA_ARGS__);                                 \
+        print_message("[  REASON  ] " format "\n" __VA_OPT__(, ) __VA_ARGS__);                     \
         skip();                                                                                    \
     } while (0)
 
@@ -92,9 +91,8 @@ harness_unshare(int namespaces)
 }
 
 static inline void
-tests_that_need_pidfd(void **state)
+tests_that_need_pidfd(void **)
 {
-    (void)state;
     skip_because("pidfd_open() does not work here, as under valgrind 3.19");
 }
 
@@ -106,7 +104,7 @@ harness_has_pidfd(void)
     int fd = (int)syscall(SYS_pidfd_open, getpid(), 0);
 
     if (fd < 0) {
-        (void)cmocka_run_group_tests(skipped, NULL, NULL);
+        (void)cmocka_run_group_tests(skipped, nullptr, nullptr);
         return false;
     }
     (void)close(fd);
@@ -122,11 +120,11 @@ static inline void
 harness_need_spawn_errors(void)
 {
     char name[] = "/nonexistent";
-    char *const argv[] = {name, NULL};
+    char *const argv[] = {name, nullptr};
     pid_t pid = -1;
 
-    if (posix_spawn(&pid, name, NULL, NULL, argv, argv + 1) == 0) {
-        (void)waitpid(pid, NULL, 0);
+    if (posix_spawn(&pid, name, nullptr, nullptr, argv, argv + 1) == 0) {
+        (void)waitpid(pid, nullptr, 0);
         skip_because("posix_spawn() does not report a missing program here");
     }
 }
@@ -155,7 +153,7 @@ harness_private_mnt(void)
     if (!harness_unshare(CLONE_NEWNS)) {
         return false;
     }
-    if (mount("none", "/", "none", MS_REC | MS_PRIVATE, NULL) < 0 ||
+    if (mount("none", "/", "none", MS_REC | MS_PRIVATE, nullptr) < 0 ||
         mount("tmpfs", "/mnt", "tmpfs", MS_NOSUID | MS_NODEV, "mode=0755") < 0) {
         print_message("[  NOTE    ] cannot mount a tmpfs: %s\n", strerror(errno));
         return false;

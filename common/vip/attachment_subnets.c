@@ -35,9 +35,9 @@ passes_on(const struct ec2_route_table *table, const struct addr *a)
 {
     const struct ec2_route *route = ec2_lookup_route(table, a);
 
-    return route != NULL && (addr_equal(&route->destination, a) ||
-                             (!route->blackhole && (resource_id_is(route->target, "eni") ||
-                                                    resource_id_is(route->target, "vpce"))));
+    return route != nullptr && (addr_equal(&route->destination, a) ||
+                                (!route->blackhole && (resource_id_is(route->target, "eni") ||
+                                                       resource_id_is(route->target, "vpce"))));
 }
 
 static void
@@ -48,7 +48,7 @@ check_address(const struct ocf_ctx *ctx, const struct attachment_subnets_input *
     OCF_BUF struct buf command = BUF_INIT(ERR_ADVICE_MAX);
 
     /* If no table of the VPC has the route, the agent has reported that. */
-    if (target == NULL || passes_on(table, a)) {
+    if (target == nullptr || passes_on(table, a)) {
         return;
     }
     route_write_creation(in->session->region, table->id, a, target, &command);
@@ -66,13 +66,13 @@ static int
 check_subnet(const struct ocf_ctx *ctx, const struct attachment_subnets_input *in,
              const char *subnet_id, struct buf *seen, struct err *e)
 {
-    OCF_CLEANUP(ec2_route_tables_done) struct ec2_route_tables found = {0};
+    OCF_CLEANUP(ec2_route_tables_done) struct ec2_route_tables found = {};
     OCF_BUF struct buf word = BUF_INIT(AWS_ID_MAX + 1);
 
     TRY(subnet_read_table(in->session, in->vpc_id, subnet_id, &found, ctx->deadline, e));
     for (const struct ec2_route_table *t = found.tables; t < found.tables + found.n; t++) {
         BUF_CAT(&word, t->id, " ");
-        if (strstr(buf_str(seen), buf_str(&word)) != NULL) {
+        if (strstr(buf_str(seen), buf_str(&word)) != nullptr) {
             break;
         }
         buf_adds(seen, buf_str(&word));
@@ -89,7 +89,7 @@ check_subnets(const struct ocf_ctx *ctx, const struct attachment_subnets_input *
 {
     OCF_BUF struct buf seen = BUF_INIT(CACHE_ENTRY_MAX);
     OCF_AWS_CALL struct aws_call c;
-    const struct xml_node *set = NULL;
+    const struct xml_node *set = nullptr;
 
     aws_call_init(&c, &ec2_service, "DescribeNetworkInterfaces");
     ec2_add_filter(&c, 1, "vpc-id", in->vpc_id);
@@ -99,11 +99,11 @@ check_subnets(const struct ocf_ctx *ctx, const struct attachment_subnets_input *
         return e->code == -ERR_DENIED ? 0 : e->code;
     }
     set = xml_find(xml_root(c.answer, "DescribeNetworkInterfacesResponse"), "networkInterfaceSet");
-    if (set == NULL) {
+    if (set == nullptr) {
         return aws_invalid_reply(e, ERR_MALFORMED, "%s: answer has no networkInterfaceSet",
                                  c.action);
     }
-    for (const struct xml_node *n = xml_first(set); n != NULL; n = xml_next(n)) {
+    for (const struct xml_node *n = xml_first(set); n != nullptr; n = xml_next(n)) {
         char subnet_id[AWS_ID_MAX];
 
         if (!ec2_copy_id(n, "subnetId", "subnet", subnet_id)) {
@@ -117,7 +117,7 @@ check_subnets(const struct ocf_ctx *ctx, const struct attachment_subnets_input *
 void
 attachment_subnets_preflight(const struct ocf_ctx *ctx, const struct attachment_subnets_input *in)
 {
-    struct err e = {0};
+    struct err e = {};
 
     if (in->addresses->n > 0 && check_subnets(ctx, in, &e) < 0) {
         not_checked(ctx, SUBJECT, &e);

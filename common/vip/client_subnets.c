@@ -6,10 +6,10 @@
 #include "vip/routes.h"
 
 /* `ocf-aws check` gives the whole validation 10 s, and a large VPC has many interfaces. */
-#define LIMIT_MS 3000
+constexpr int LIMIT_MS = 3000;
 
-#define TABLES_SHOWN_MAX  10 /* for each address and kind of finding */
-#define SUBNETS_SHOWN_MAX 5
+constexpr int TABLES_SHOWN_MAX = 10; /* for each address and kind of finding */
+constexpr int SUBNETS_SHOWN_MAX = 5;
 
 struct survey {
     const struct ocf_ctx *ctx;
@@ -38,7 +38,7 @@ lacks_route(const struct survey *s, const struct ec2_route_table *t, const struc
             return false;
         }
     }
-    return (t->is_main || t->subnets.n > 0) && ec2_find_route(t, a) == NULL;
+    return (t->is_main || t->subnets.n > 0) && ec2_find_route(t, a) == nullptr;
 }
 
 static bool
@@ -88,12 +88,12 @@ find_detour(const struct ec2_route_table *t, const struct addr *a)
     static const char *const dead_ends[] = {"igw", "eigw", "vgw", "pcx"};
     const struct ec2_route *route = ec2_lookup_route(t, a);
 
-    for (size_t i = 0; route != NULL && i < ARRAY_LEN(dead_ends); i++) {
+    for (size_t i = 0; route != nullptr && i < ARRAY_LEN(dead_ends); i++) {
         if (resource_id_is(route->target, dead_ends[i])) {
-            return NULL;
+            return nullptr;
         }
     }
-    return route == NULL || route->blackhole ? NULL : route->target;
+    return route == nullptr || route->blackhole ? nullptr : route->target;
 }
 
 static bool
@@ -135,7 +135,7 @@ report(const struct survey *s, const struct ec2_route_table *t, const struct ec2
     const char *detour = find_detour(t, a);
 
     /* If no table of the VPC has the route, the agent has reported that. */
-    if (subnets->n == 0 || target == NULL) {
+    if (subnets->n == 0 || target == nullptr) {
         return;
     }
     for (size_t i = 0; i < subnets->n && i <= SUBNETS_SHOWN_MAX; i++) {
@@ -145,10 +145,10 @@ report(const struct survey *s, const struct ec2_route_table *t, const struct ec2
     if (!has_clients && !is_named(s, t, a) && has_room(s, "subnets-lack-route", a)) {
         OCF_FINDING(s->ctx, "subnets-lack-route", "table", t->id, "subnets", buf_str(&names),
                     "address", CIDR_TEXT(a), "creation", buf_str(&command));
-    } else if (has_clients && detour == NULL && has_room(s, "clients-lack-route", a)) {
+    } else if (has_clients && detour == nullptr && has_room(s, "clients-lack-route", a)) {
         OCF_FINDING(s->ctx, "clients-lack-route", "table", t->id, "subnets", buf_str(&names),
                     "address", CIDR_TEXT(a), "creation", buf_str(&command));
-    } else if (has_clients && detour != NULL && has_room(s, "clients-take-detour", a)) {
+    } else if (has_clients && detour != nullptr && has_room(s, "clients-take-detour", a)) {
         OCF_FINDING(s->ctx, "clients-take-detour", "table", t->id, "subnets", buf_str(&names),
                     "address", CIDR_TEXT(a), "detour", detour, "creation", buf_str(&command));
     }
@@ -157,7 +157,7 @@ report(const struct survey *s, const struct ec2_route_table *t, const struct ec2
 static void
 check_table(const struct survey *s, const struct ec2_route_table *t, const struct addr *a)
 {
-    OCF_EC2_IDS struct ec2_ids subnets = {0};
+    OCF_EC2_IDS struct ec2_ids subnets = {};
 
     find_subnets(s, t, a->family, true, &subnets);
     if (subnets.n > 0) {
@@ -187,7 +187,7 @@ void
 client_subnets_preflight(const struct ocf_ctx *ctx, const struct client_subnets_input *in)
 {
     OCF_CLEANUP(survey_done) struct survey s = {.ctx = ctx, .in = in};
-    struct err e = {0};
+    struct err e = {};
 
     if (in->addresses->n > 0 && read_vpc(&s, &e) < 0) {
         OCF_FINDING(ctx, "subnets-not-checked", "vpc", in->vpc_id, "error", e.text);

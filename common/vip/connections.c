@@ -13,13 +13,13 @@ void
 connections_done(struct connections *set)
 {
     free(set->items);
-    *set = (struct connections){0};
+    *set = (struct connections){};
 }
 
 struct connection_end
 connection_end(const struct addr *a, uint16_t port)
 {
-    struct connection_end end = {0};
+    struct connection_end end = {};
 
     memcpy(end.ip, mapped_prefix, sizeof(mapped_prefix));
     memcpy(end.ip + sizeof(end.ip) - addr_len(a), a->ip.bytes, addr_len(a));
@@ -63,7 +63,7 @@ connections_sort(struct connections *set)
 const struct connection *
 connections_find(const struct connections *set, const struct connection *c)
 {
-    return set->n == 0 ? NULL : bsearch(c, set->items, set->n, sizeof(*c), compare);
+    return set->n == 0 ? nullptr : bsearch(c, set->items, set->n, sizeof(*c), compare);
 }
 
 void
@@ -74,7 +74,7 @@ connections_merge(struct connections *set, const struct connections *more)
     for (size_t i = 0; i < more->n && set->n < CONNECTIONS_MAX; i++) {
         const struct connections sorted = {.items = set->items, .n = n_sorted};
 
-        if (connections_find(&sorted, &more->items[i]) == NULL) {
+        if (connections_find(&sorted, &more->items[i]) == nullptr) {
             ARRAY_PUSH(&set->items, &set->n, &more->items[i]);
         }
     }
@@ -102,7 +102,7 @@ set_digit(struct connection *c, size_t position, unsigned digit)
 size_t
 connections_write(const struct connections *set, size_t first, size_t max, struct buf *ret)
 {
-    struct connection previous = {0};
+    struct connection previous = {};
     size_t i = first;
 
     for (; i < set->n; previous = set->items[i++]) {
@@ -129,8 +129,8 @@ connections_write(const struct connections *set, size_t first, size_t max, struc
 void
 connections_parse(const char *text, struct connections *set)
 {
-    OCF_CONNECTIONS struct connections parsed = {0};
-    struct connection c = {0};
+    OCF_CONNECTIONS struct connections parsed = {};
+    struct connection c = {};
 
     for (size_t len = strspn(text, hex); len <= DIGITS && text[len] == ',';
          len = strspn(text, hex)) {

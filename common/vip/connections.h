@@ -7,7 +7,7 @@
 
 /* Sets of TCP connections, and their text form. */
 
-#define CONNECTIONS_MAX 50000
+constexpr int CONNECTIONS_MAX = 50000;
 
 /* One end of a connection, in network byte order. An IPv4 address is mapped, as ::ffff:a.b.c.d. */
 struct connection_end {

@@ -64,7 +64,7 @@ list_family(int family, const struct client_addresses *of, struct connections *r
         (void)err_set(e, ERR_SYSTEM, "cannot list TCP connections: %s", strerror(error));
         return err_advise(e, "load the kernel module tcp_diag");
     }
-    for (const struct inet_diag_msg *m = NULL; (m = netlink_next(&n)) != NULL;) {
+    for (const struct inet_diag_msg *m = nullptr; (m = netlink_next(&n)) != nullptr;) {
         const struct connection c = {.local = end_of(family, m->id.idiag_src, m->id.idiag_sport),
                                      .peer = end_of(family, m->id.idiag_dst, m->id.idiag_dport)};
 
@@ -114,7 +114,7 @@ keep_accepted_from_internet(struct connections *set, const struct ports *listeni
 int
 connections_list(const struct client_addresses *of, struct connections *ret, struct err *e)
 {
-    struct ports listening = {{0}};
+    struct ports listening = {{}};
 
     if (of->local.n == 0) {
         return 0;

@@ -40,10 +40,10 @@ is_table_empty(void)
 static const struct nlattr *
 child(const struct nlattr *parent, uint16_t type)
 {
-    const struct nlattr *attr = NULL;
+    const struct nlattr *attr = nullptr;
 
-    if (parent == NULL) {
-        return NULL;
+    if (parent == nullptr) {
+        return nullptr;
     }
     mnl_attr_for_each_nested(attr, parent)
     {
@@ -51,13 +51,13 @@ child(const struct nlattr *parent, uint16_t type)
             return attr;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static bool
 read_value(const struct nlattr *attr, size_t len, void *ret)
 {
-    if (attr == NULL || mnl_attr_get_payload_len(attr) != len) {
+    if (attr == nullptr || mnl_attr_get_payload_len(attr) != len) {
         return false;
     }
     memcpy(ret, mnl_attr_get_payload(attr), len);
@@ -70,10 +70,10 @@ read_end(const struct nlattr *tuple, uint16_t v4_type, uint16_t v6_type, uint16_
 {
     const struct nlattr *ips = child(tuple, CTA_TUPLE_IP);
     const struct nlattr *v4 = child(ips, v4_type);
-    struct addr a = {.family = v4 != NULL ? AF_INET : AF_INET6};
+    struct addr a = {.family = v4 != nullptr ? AF_INET : AF_INET6};
     uint16_t port = 0;
 
-    if (!read_value(v4 != NULL ? v4 : child(ips, v6_type), addr_len(&a), a.ip.bytes) ||
+    if (!read_value(v4 != nullptr ? v4 : child(ips, v6_type), addr_len(&a), a.ip.bytes) ||
         !read_value(child(child(tuple, CTA_TUPLE_PROTO), port_type), sizeof(port), &port)) {
         return false;
     }
@@ -98,7 +98,7 @@ has_status(struct netlink *n, uint32_t bits)
 {
     const struct nlattr *status = netlink_attr(n, CTA_STATUS, MNL_TYPE_U32);
 
-    return status != NULL && (ntohl(mnl_attr_get_u32(status)) & bits) == bits;
+    return status != nullptr && (ntohl(mnl_attr_get_u32(status)) & bits) == bits;
 }
 
 /* Read the ends of the first packet of the current entry. */
@@ -190,7 +190,7 @@ take_tickled(struct netlink *n, void *arg)
     struct connection c;
 
     if ((state == TCP_CONNTRACK_CLOSE || (s->with_unanswered && is_unanswered)) &&
-        read_ends(n, &c.local, &c.peer) && connections_find(s->tickled, &c) != NULL) {
+        read_ends(n, &c.local, &c.peer) && connections_find(s->tickled, &c) != nullptr) {
         ARRAY_PUSH(&s->found->items, &s->found->n, &c);
     }
 }
@@ -203,8 +203,8 @@ delete_entry(const struct connection *c)
     const struct addr to = connection_address(&c->peer);
     bool is_v4 = from.family == AF_INET;
     OCF_NETLINK struct netlink n;
-    struct nlattr *tuple = NULL;
-    struct nlattr *part = NULL;
+    struct nlattr *tuple = nullptr;
+    struct nlattr *part = nullptr;
     int error = 0;
 
     begin_request(&n, IPCTNL_MSG_CT_DELETE, NLM_F_ACK, from.family);
@@ -226,7 +226,7 @@ delete_entry(const struct connection *c)
 int
 conntrack_forget_tickles(const struct connections *tickled, bool with_unanswered, struct err *e)
 {
-    OCF_CONNECTIONS struct connections found = {0};
+    OCF_CONNECTIONS struct connections found = {};
     struct tickle_search s = {
         .tickled = tickled, .with_unanswered = with_unanswered, .found = &found};
     int error = each_entry(IPS_CONFIRMED, take_tickled, &s);

@@ -44,15 +44,15 @@ is_cut_short(int rc)
 static int
 read_nodes(const struct survey *s, struct err *e)
 {
-    OCF_CLEANUP(cib_done) struct cib c = {0};
-    struct err failure = {0};
+    OCF_CLEANUP(cib_done) struct cib c = {};
+    struct err failure = {};
     int rc = 0;
 
     if (s->f->has_read_nodes) {
         return 0;
     }
     rc = cib_read(s->in->deadline, &c, &failure);
-    s->f->has_ticket = rc == 0 && xml_select(c.root, "constraints/rsc_ticket") != NULL;
+    s->f->has_ticket = rc == 0 && xml_select(c.root, "constraints/rsc_ticket") != nullptr;
     if (!is_cut_short(rc)) {
         rc = cluster_nodes_read(cib_deadline(s->in->deadline), &s->f->nodes, &failure);
     }
@@ -72,7 +72,7 @@ read_nodes(const struct survey *s, struct err *e)
 static int
 find_interfaces(struct survey *s, const char *vpc_id, struct err *e)
 {
-    struct err failure = {0};
+    struct err failure = {};
 
     if (strcmp(s->vpc_id, vpc_id) == 0 || s->f->nodes.n == 0 || s->f->is_denied) {
         return 0;
@@ -151,14 +151,14 @@ struct rivals {
 static struct rivals
 rivals_of(const struct survey *s, const struct ec2_route *route)
 {
-    struct rivals found = {0};
+    struct rivals found = {};
 
     for (size_t i = 0; i < s->tables->n; i++) {
         const struct ec2_route_table *table = &s->tables->tables[i];
         const struct ec2_route *r = ec2_find_route(table, &route->destination);
 
-        if (r != NULL && strcmp(table->vpc_id, s->in->nic->vpc_id) == 0 && leads_to_interface(r) &&
-            strcmp(r->target, route->target) != 0) {
+        if (r != nullptr && strcmp(table->vpc_id, s->in->nic->vpc_id) == 0 &&
+            leads_to_interface(r) && strcmp(r->target, route->target) != 0) {
             found.exist = true;
             found.include_node = found.include_node || leads_to_node(s, r);
         }
@@ -213,7 +213,7 @@ judge(struct survey *s, const struct ec2_route_table *table, const struct ec2_ro
         return 0;
     }
     if (!leads_to_interface(r)) {
-        return s->in->is_own == NULL || !s->in->is_own(table, r, s->in->arg);
+        return s->in->is_own == nullptr || !s->in->is_own(table, r, s->in->arg);
     }
     for (size_t i = 0; i < s->f->n_verdicts; i++) {
         if (strcmp(s->f->verdicts[i].eni_id, r->target) == 0 &&
@@ -221,7 +221,7 @@ judge(struct survey *s, const struct ec2_route_table *table, const struct ec2_ro
             return s->f->verdicts[i].is_foreign;
         }
     }
-    if (s->in->is_own == NULL || !s->in->is_own(table, r, s->in->arg)) {
+    if (s->in->is_own == nullptr || !s->in->is_own(table, r, s->in->arg)) {
         rc = judge_interface(s, table->vpc_id, r, e);
     }
     TRY(rc);
@@ -278,7 +278,7 @@ remove_listed(const struct foreign_routes *f, struct ec2_route_tables *all)
         for (size_t i = 0; i < f->n; i++) {
             const struct ec2_route *r = ec2_find_route(table, &f->items[i].route.destination);
 
-            if (r != NULL && strcmp(f->items[i].table_id, table->id) == 0) {
+            if (r != nullptr && strcmp(f->items[i].table_id, table->id) == 0) {
                 table->routes[r - table->routes] = table->routes[--table->n_routes];
             }
         }
@@ -323,7 +323,7 @@ void
 foreign_routes_warn(const struct ocf_ctx *ctx, const struct foreign_routes *f, const char *advice)
 {
     for (size_t i = 0; i < f->n; i++) {
-        struct err e = {0};
+        struct err e = {};
 
         (void)foreign_route_describe(&f->items[i], &e);
         (void)err_advise(&e, "%s", advice);
@@ -337,5 +337,5 @@ foreign_routes_done(struct foreign_routes *f)
     free(f->items);
     free(f->verdicts);
     cluster_nodes_done(&f->nodes);
-    *f = (struct foreign_routes){0};
+    *f = (struct foreign_routes){};
 }

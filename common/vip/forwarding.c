@@ -15,7 +15,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#define SETTING_MAX 64
+constexpr int SETTING_MAX = 64;
 #define IPV4_SWITCH "net.ipv4.ip_forward"
 #define IPV6_SWITCH "net.ipv6.conf.all.forwarding"
 
@@ -30,7 +30,7 @@ struct setting {
 static void
 swap_separators(char *text)
 {
-    for (char *c = strpbrk(text, "./"); c != NULL; c = strpbrk(c + 1, "./")) {
+    for (char *c = strpbrk(text, "./"); c != nullptr; c = strpbrk(c + 1, "./")) {
         *c = *c == '.' ? '/' : '.';
     }
 }
@@ -82,9 +82,9 @@ is_forwarded(const struct forwarding_input *in, int family, struct setting *ret,
         return value < 0 ? value : 1;
     }
     if (family == AF_INET6) {
-        return read_setting(in, setting_of(in, "ipv6", "force_forwarding"), NULL) == '1';
+        return read_setting(in, setting_of(in, "ipv6", "force_forwarding"), nullptr) == '1';
     }
-    if (read_setting(in, main_switch, NULL) == '0') {
+    if (read_setting(in, main_switch, nullptr) == '0') {
         *ret = main_switch;
     }
     return 0;
@@ -95,7 +95,7 @@ static bool
 is_local(const struct addr *network)
 {
     return network->prefix_len == addr_len(network) * 8 &&
-           netif_has_addr(network, 0, NULL, NULL) == 1;
+           netif_has_addr(network, 0, nullptr, nullptr) == 1;
 }
 
 /* Return the first network of a family whose packets must be forwarded, or NULL. */
@@ -107,7 +107,7 @@ find_network(const struct forwarding_input *in, int family)
             return &in->networks->items[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 void
@@ -118,10 +118,10 @@ forwarding_check(const struct ocf_ctx *ctx, const struct forwarding_input *in, s
 
     for (size_t i = 0; ctx->operation == OCF_OP_MONITOR && i < ARRAY_LEN(families); i++) {
         struct setting s;
-        struct err e = {0};
+        struct err e = {};
         int rc = 0;
 
-        if (find_network(in, families[i]) == NULL) {
+        if (find_network(in, families[i]) == nullptr) {
             continue;
         }
         rc = is_forwarded(in, families[i], &s, &e);
@@ -150,7 +150,7 @@ report_off(const struct ocf_ctx *ctx, const struct forwarding_input *in, const s
     OCF_BUF struct buf command = BUF_INIT(ERR_ADVICE_MAX);
 
     buf_adds(&command, "sysctl -w ");
-    if (network->family == AF_INET6 && read_setting(in, accept_ra, NULL) == '1') {
+    if (network->family == AF_INET6 && read_setting(in, accept_ra, nullptr) == '1') {
         buf_addf(&command, "%s=2 ", accept_ra.name);
     }
     buf_addf(&command, "%s=1 | tee -a /etc/sysctl.d/90-forwarding.conf", off->name);
@@ -164,10 +164,10 @@ forwarding_preflight(const struct ocf_ctx *ctx, const struct forwarding_input *i
     for (size_t i = 0; i < ARRAY_LEN(families); i++) {
         const struct addr *network = find_network(in, families[i]);
         struct setting s;
-        struct err e = {0};
+        struct err e = {};
         int rc = 0;
 
-        if (network == NULL) {
+        if (network == nullptr) {
             continue;
         }
         rc = is_forwarded(in, families[i], &s, &e);

@@ -11,12 +11,12 @@
 #define KEY_FORMAT "known-ids %s %s" /* never change this name, see base/state.h */
 #define TABLES     "tables"
 
-#define FIRST_KEY        "first-monitor"
-#define FIRST_MONITOR_MS 1000
-#define FIRST_WITHIN_MS  60000
+#define FIRST_KEY "first-monitor"
+constexpr int FIRST_MONITOR_MS = 1000;
+constexpr int FIRST_WITHIN_MS = 60000;
 
 /* A start usually confirms its writes within this time, and so waits for only one list. */
-#define PREFER_IDS_MS OCF_READ_LAG_MS
+constexpr int PREFER_IDS_MS = OCF_READ_LAG_MS;
 
 /* --- the entries ----------------------------------------------------------------------------- */
 
@@ -44,7 +44,7 @@ void
 known_ids_store_tables(const struct ocf_ctx *ctx, const char *kind, const char *place,
                        const struct ec2_route_tables *tables)
 {
-    OCF_EC2_IDS struct ec2_ids ids = {0};
+    OCF_EC2_IDS struct ec2_ids ids = {};
 
     for (size_t i = 0; i < tables->n; i++) {
         ec2_ids_add(&ids, tables->tables[i].id);
@@ -123,7 +123,7 @@ give_up_list(struct ocf_ctx *ctx, struct err *e)
         return false;
     }
     known_ids_note_failure(ctx, e);
-    *e = (struct err){0};
+    *e = (struct err){};
     return true;
 }
 
@@ -144,7 +144,7 @@ known_ids_read_tables(struct ocf_ctx *ctx, struct ec2_table_query query,
                       struct ec2_route_tables *ret, struct err *e)
 {
     struct aws_session *s = &ctx->client.session;
-    OCF_EC2_IDS struct ec2_ids known = {0};
+    OCF_EC2_IDS struct ec2_ids known = {};
 
     known_ids_load(ctx, TABLES, query.vpc_id, &known);
     if (known.n == 0 || !known_ids_are_preferred(ctx)) {
@@ -168,7 +168,7 @@ static int
 list_owners(const struct ocf_ctx *ctx, const struct owners_query *q, struct deadline d,
             struct ec2_address_owner *ret, struct err *e)
 {
-    OCF_EC2_IDS struct ec2_ids ids = {0};
+    OCF_EC2_IDS struct ec2_ids ids = {};
 
     TRY(ec2_find_address_owners(q->session, q->vpc_id, q->addresses, q->n, ret, d, e));
     for (size_t i = 0; i < q->n; i++) {
@@ -182,7 +182,7 @@ int
 known_ids_read_owners(struct ocf_ctx *ctx, const struct owners_query *q,
                       struct ec2_address_owner *ret, struct err *e)
 {
-    OCF_EC2_IDS struct ec2_ids known = {0};
+    OCF_EC2_IDS struct ec2_ids known = {};
     struct deadline d = q->deadline;
     int rc = 0;
 

@@ -18,7 +18,7 @@
  */
 
 /* The result of a read that has succeeded without its list. */
-#define READ_BY_ID 1
+constexpr int READ_BY_ID = 1;
 
 /*!
  * \brief Remember the ids of one kind in a VPC or region

@@ -10,16 +10,15 @@
 #include "base/program.h"
 #include "cluster/cib.h"
 #include "ocf/actions.h"
-#include "vip/routes.h"
 
 #include <crm/common/results.h>
 #include <stdio.h>
 
-#define KEY          "known-routes" /* never change this name, see base/state.h */
-#define SHARED_KEY   "lost-routes"  /* the list that the meta attribute has */
-#define ATTRIBUTE    "aws-lost-routes"
-#define UNREAD       "unread\n" /* instead of that list, between a start and the first monitor */
-#define SHARED_MAX   100        /* routes in the meta attribute */
+#define KEY        "known-routes" /* never change this name, see base/state.h */
+#define SHARED_KEY "lost-routes"  /* the list that the meta attribute has */
+#define ATTRIBUTE  "aws-lost-routes"
+#define UNREAD     "unread\n"   /* instead of that list, between a start and the first monitor */
+constexpr int SHARED_MAX = 100; /* routes in the meta attribute */
 #define LINE_FORMAT  "%s %s %s\n"
 #define LINE_LEN_MAX (AWS_REGION_MAX + AWS_ID_MAX + ADDR_TEXT_MAX + 1)
 
@@ -48,7 +47,7 @@ has(const struct buf *list, const struct known_route *r)
 
     (void)snprintf(line, sizeof(line), LINE_FORMAT, r->region, r->table_id,
                    CIDR_TEXT(&r->destination));
-    return strstr(buf_str(list), line) != NULL;
+    return strstr(buf_str(list), line) != nullptr;
 }
 
 static bool
@@ -98,10 +97,10 @@ static bool
 read_attribute(const struct ocf_ctx *ctx, struct buf *ret)
 {
     const char *const argv[] = {"crm_resource",    "--resource", ctx->instance, "--meta",
-                                "--get-parameter", ATTRIBUTE,    NULL};
+                                "--get-parameter", ATTRIBUTE,    nullptr};
     OCF_BUF struct buf value = BUF_INIT(CACHE_ENTRY_MAX);
-    struct err e = {0};
-    int rc = program_run(argv, NULL, cib_deadline(ctx->deadline), &value, &e);
+    struct err e = {};
+    int rc = program_run(argv, nullptr, cib_deadline(ctx->deadline), &value, &e);
 
     if (rc > 0 && rc != CRM_EX_NOSUCH) {
         rc = err_set(&e, ERR_SYSTEM, "crm_resource returned %d", rc);
@@ -152,7 +151,7 @@ write_attribute(const struct ocf_ctx *ctx, const char *list, struct err *e)
     OCF_BUF struct buf value = BUF_INIT(CACHE_ENTRY_MAX);
     const char *argv[] = {
         "crm_resource", "--resource", ctx->instance, "--meta", "--delete-parameter",
-        ATTRIBUTE,      NULL,         NULL,          NULL};
+        ATTRIBUTE,      nullptr,      nullptr,       nullptr};
     struct known_route r;
 
     for (size_t n = 0; n < SHARED_MAX && known_routes_next(&list, &r); n++) {
@@ -164,7 +163,7 @@ write_attribute(const struct ocf_ctx *ctx, const char *list, struct err *e)
         argv[6] = "--parameter-value";
         argv[7] = buf_str(&value);
     }
-    return cib_ask(argv, ctx->deadline, NULL, e);
+    return cib_ask(argv, ctx->deadline, nullptr, e);
 }
 
 /* Change the meta attribute from `shared` to `lost`. After a failure the next monitor tries again.
@@ -173,7 +172,7 @@ static void
 share(const struct ocf_ctx *ctx, const struct buf *shared, const struct buf *lost)
 {
     OCF_BUF struct buf unread = BUF_INIT(sizeof(UNREAD));
-    struct err e = {0};
+    struct err e = {};
 
     if (ctx->operation == OCF_OP_START && ocf_is_run_by_cluster()) {
         buf_adds(&unread, UNREAD);
@@ -213,7 +212,7 @@ static void
 judge_absent(const struct ocf_ctx *ctx, const struct known_routes_input *in,
              const struct known_route *r, struct lists *l, struct buf *ret_lost)
 {
-    bool is_read = in->has_answered == NULL || in->has_answered(r->region, in->arg);
+    bool is_read = in->has_answered == nullptr || in->has_answered(r->region, in->arg);
 
     if (is_read && ctx->operation == OCF_OP_START) {
         return;
@@ -270,24 +269,11 @@ void
 known_routes_forget(const struct ocf_ctx *ctx)
 {
     OCF_BUF struct buf shared = BUF_INIT(CACHE_ENTRY_MAX);
-    struct err e = {0};
+    struct err e = {};
 
     load_shared(ctx, &shared);
     if (shared.len > 0 && write_attribute(ctx, "", &e) < 0) {
         log_warning("cannot delete the meta attribute " ATTRIBUTE ": %s", e.text);
     }
     known_routes_drop(ctx);
-}
-
-void
-known_routes_report(const struct ocf_ctx *ctx, const struct link *l)
-{
-    const char *region = l->region == NULL ? ctx->client.session.region : l->region;
-    struct err command = {0};
-
-    if (l->target[0] != '\0') {
-        (void)!route_advise_creation(&command, region, l);
-    }
-    OCF_FINDING(ctx, "route-lost", "table", l->container, "address", CIDR_TEXT(&l->address),
-                "region", region, "command", command.advice);
 }

@@ -70,9 +70,6 @@ void known_routes_drop(const struct ocf_ctx *ctx);
 /*! \brief Remove the list and the meta attribute, when the routes no longer need to be known. */
 void known_routes_forget(const struct ocf_ctx *ctx);
 
-/*! \brief For preflight(): print the link of a lost route. */
-void known_routes_report(const struct ocf_ctx *ctx, const struct link *l);
-
 /* The fixed parts of the message "rtb-1 has lost its route to 10.1.0.10/32: create it, ...". */
 #define KNOWN_ROUTES_WHAT   "has lost its route to"
 #define KNOWN_ROUTES_REMEDY "create it, or accept this by crm_resource --force-start"

@@ -20,7 +20,7 @@ networkd_keeps(const char *root, const char *path)
 {
     static const char *const places[] = {"usr/lib", "run", "etc"};
     OCF_BUF struct buf settings = BUF_INIT_SECRET(CONFIG_FILES_MAX);
-    const char *keep = NULL;
+    const char *keep = nullptr;
     bool keeps_all = false;
 
     (void)config_read_files(root, path, &settings);
@@ -41,7 +41,7 @@ check_networkd(const char *root, const struct netif_link *link, struct findings 
 {
     OCF_BUF struct buf state = BUF_INIT(CONFIG_FILES_MAX);
     char name[64];
-    const char *path = NULL;
+    const char *path = nullptr;
 
     (void)snprintf(name, sizeof(name), "run/systemd/netif/links/%d", link->index);
     (void)config_read_files(root, name, &state);

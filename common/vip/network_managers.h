@@ -3,7 +3,7 @@
 #define OCF_AWS_NETWORK_MANAGERS_H
 
 #include "base/netif.h"
-#include "check/finding.h"
+#include "findings/finding.h"
 
 /*!
  * \brief Add a finding for each service of this node that removes addresses which it has not added

@@ -34,9 +34,9 @@ void
 node_interfaces_remember(struct ocf_ctx *ctx, const char *vpc_id)
 {
     const struct deadline d = deadline_cap(ctx->deadline, ctx->aws_params->client.api_timeout_ms);
-    OCF_CLEANUP(cluster_nodes_done) struct cluster_nodes nodes = {0};
+    OCF_CLEANUP(cluster_nodes_done) struct cluster_nodes nodes = {};
     struct node_interfaces m = {.ctx = ctx, .nodes = &nodes};
-    struct err e = {0};
+    struct err e = {};
 
     /* A failure is no finding, because the IAM policy need not allow the call. */
     if (cluster_nodes_read(cib_deadline(d), &nodes, &e) < 0 ||
@@ -56,7 +56,7 @@ node_interfaces_has(const struct node_interfaces *m, const char *eni_id, const c
             return true;
         }
     }
-    return is_attached && cluster_nodes_find_instance(m->nodes, instance_id) != NULL;
+    return is_attached && cluster_nodes_find_instance(m->nodes, instance_id) != nullptr;
 }
 
 bool

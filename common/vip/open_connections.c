@@ -9,7 +9,7 @@
 #include <sys/param.h>
 
 /* Pacemaker's tools get this fraction of the time that the action has left. */
-#define TIME_DIVISOR 4
+constexpr int TIME_DIVISOR = 4;
 
 const struct param open_connections_rows[] = {
     {.name = "reset_connections",
@@ -21,7 +21,7 @@ const struct param open_connections_rows[] = {
                   "had, so that their clients connect again instead of waiting.",
                   "アドレスの移動後に、移動元のノードにあった TCP 接続をリセットします。"
                   "クライアントは、応答を待ち続けずに再接続できます。"}},
-    {0},
+    {},
 };
 
 /* Without its address, a connection may have been closed without the client's knowledge. */
@@ -29,7 +29,7 @@ static bool
 has_addresses(const struct client_addresses *of)
 {
     for (size_t i = 0; i < of->local.n; i++) {
-        if (netif_has_addr(&of->local.items[i], 0, NULL, NULL) <= 0) {
+        if (netif_has_addr(&of->local.items[i], 0, nullptr, nullptr) <= 0) {
             return false;
         }
     }
@@ -46,21 +46,21 @@ static int
 share(const struct ocf_ctx *ctx, const struct client_addresses *of, const char *node, struct err *e)
 {
     struct deadline d = deadline_cap(ctx->deadline, deadline_left_ms(ctx->deadline) / TIME_DIVISOR);
-    OCF_SHARED_CONNECTIONS struct shared_connections shared = {0};
-    OCF_CONNECTIONS struct connections open = {0};
+    OCF_SHARED_CONNECTIONS struct shared_connections shared = {};
+    OCF_CONNECTIONS struct connections open = {};
     OCF_FREE char *key = ocf_key(ctx, CONNECTIONS_SHARED_KEY);
     bool is_stop = ctx->operation == OCF_OP_STOP;
     bool keeps_old = false;
-    struct err dnat_error = {0};
+    struct err dnat_error = {};
 
     TRY(connections_list(of, &open, e));
     if (connections_add_dnat(of, &open, &dnat_error) < 0) {
         warn_not_shared(&dnat_error);
     }
-    if (open.n == 0 && (is_stop || state_has(&ctx->cache, key, NULL) <= 0)) {
+    if (open.n == 0 && (is_stop || state_has(&ctx->cache, key, nullptr) <= 0)) {
         return 0;
     }
-    (void)!state_touch(&ctx->cache, key, NULL);
+    (void)!state_touch(&ctx->cache, key, nullptr);
     open.n = MIN(open.n, CONNECTIONS_MAX);
     /* If this node fails before it has ended the old connections, the next one must do that. */
     keeps_old = is_stop || tickler_is_running(ctx) || !has_addresses(of);
@@ -78,8 +78,8 @@ share(const struct ocf_ctx *ctx, const struct client_addresses *of, const char *
 static void
 check_number(const struct ocf_ctx *ctx, const struct client_addresses *of)
 {
-    OCF_CONNECTIONS struct connections open = {0};
-    struct err e = {0};
+    OCF_CONNECTIONS struct connections open = {};
+    struct err e = {};
 
     if (connections_list(of, &open, &e) < 0 || connections_add_dnat(of, &open, &e) < 0) {
         not_checked(ctx, "open connections", &e);
@@ -93,9 +93,9 @@ void
 open_connections_follow(const struct ocf_ctx *ctx, bool is_enabled,
                         const struct client_addresses *of)
 {
-    static const struct client_addresses none = {0};
+    static const struct client_addresses none = {};
     const char *node = ocf_node();
-    struct err e = {0};
+    struct err e = {};
 
     of = is_enabled ? of : &none;
     if (ctx->operation == OCF_OP_STOP || (!is_enabled && ctx->operation == OCF_OP_MONITOR)) {
@@ -103,7 +103,7 @@ open_connections_follow(const struct ocf_ctx *ctx, bool is_enabled,
     }
     if (ctx->operation == OCF_OP_VALIDATE) {
         check_number(ctx, of);
-    } else if (node == NULL) {
+    } else if (node == nullptr) {
         log_debug("connections are not followed, because the cluster does not run this action");
     } else if (ctx->operation == OCF_OP_START) {
         if (of->local.n > 0) {

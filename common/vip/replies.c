@@ -3,6 +3,7 @@
 #include "vip/replies.h"
 
 #include "base/routing.h"
+#include "ocf/client.h"
 #include "vip/not_checked.h"
 #include "vip/source_dest.h"
 
@@ -14,9 +15,9 @@ enum fate { DELIVERED, MAY_BE_DROPPED, DROPPED };
 static enum fate
 fate_at(struct ocf_ctx *ctx, const char *name, const struct instance_nic *own, bool may_ask)
 {
-    struct instance_nic nic = {0};
+    struct instance_nic nic = {};
     enum source_dest check = SOURCE_DEST_UNKNOWN;
-    struct err e = {0};
+    struct err e = {};
     int rc = ocf_nic(ctx, name, &nic, &e);
 
     if (rc < 0 && rc != -ERR_PARAM_LOCAL) {
@@ -81,7 +82,7 @@ find_common_fate(struct ocf_ctx *ctx, const struct param_addresses *addresses,
     enum fate common = DELIVERED;
 
     for (size_t i = 0; nic->eni_id[0] != '\0' && i < addresses->n; i++) {
-        struct err e = {0};
+        struct err e = {};
         enum fate fate = find_fate(ctx, &addresses->items[i], nic, may_ask, &e);
 
         if (common == DELIVERED && fate != DELIVERED) {
@@ -100,7 +101,7 @@ int
 replies_check_start(struct ocf_ctx *ctx, const struct param_addresses *addresses,
                     const struct instance_nic *nic, struct err *e)
 {
-    struct err why = {0};
+    struct err why = {};
 
     if (ctx->operation != OCF_OP_START ||
         find_common_fate(ctx, addresses, nic, true, &why) != DROPPED) {
@@ -114,7 +115,7 @@ void
 replies_check(struct ocf_ctx *ctx, const struct param_addresses *addresses,
               const struct instance_nic *nic, struct ocf_probe *p)
 {
-    struct err why = {0};
+    struct err why = {};
     enum fate fate = DELIVERED;
 
     if (ctx->operation == OCF_OP_MONITOR) {
@@ -132,7 +133,7 @@ replies_preflight(struct ocf_ctx *ctx, const struct param_addresses *addresses,
                   const struct instance_nic *nic)
 {
     for (size_t i = 0; i < addresses->n; i++) {
-        struct err why = {0};
+        struct err why = {};
 
         if (find_fate(ctx, &addresses->items[i], nic, true, &why) != DELIVERED) {
             ocf_finding_error(ctx, &why);

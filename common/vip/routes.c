@@ -7,6 +7,7 @@
 #include "vip/routes.h"
 
 #include "base/log.h"
+#include "ocf/link.h"
 #include "ocf/rivals.h"
 #include "vip/not_checked.h"
 #include "vip/replies.h"
@@ -14,8 +15,8 @@
 
 #include <stdio.h>
 
-#define DENIED_SHOWN_MAX 10 /* tables whose ARN the validation names */
-#define OFF_BUT_DENIED   "source/dest check is off, but could not be turned off again"
+constexpr int DENIED_SHOWN_MAX = 10; /* tables whose ARN the validation names */
+#define OFF_BUT_DENIED "source/dest check is off, but could not be turned off again"
 
 const struct param route_create_rows[] = {
     {.name = "create_routes",
@@ -29,7 +30,7 @@ const struct param route_create_rows[] = {
           "is an error, and the message contains the command that creates it.",
           "指定したルートテーブルに不足しているルートを作成します。false の場合はエラーとなり、"
           "作成用のコマンドをメッセージに表示します。"}},
-    {0},
+    {},
 };
 
 const struct param route_rows[] = {
@@ -56,7 +57,7 @@ const struct param route_rows[] = {
           "ノードの VPC 内でこのネットワークに属するマシンのルートテーブルにルートがない場合、"
           "チェックでエラーを報告します。それ以外のマシンでは参考情報になります。"
           "ルートの切り替えには影響しません。"}},
-    {0},
+    {},
 };
 
 struct link
@@ -72,9 +73,9 @@ route_link(const char *table_id, const struct addr *destination, const char *tar
 void
 route_add_link(struct ocf_ctx *ctx, struct link *l, const struct ec2_route *shown)
 {
-    const char *target = shown == NULL || shown->target[0] == '\0' ? "nothing" : shown->target;
+    const char *target = shown == nullptr || shown->target[0] == '\0' ? "nothing" : shown->target;
 
-    if (shown == NULL) {
+    if (shown == nullptr) {
         l->fit = LINK_MISSING;
         l->advice = resource_id_is(l->target, "eni") ? ROUTE_CREATE_HERE : "create the route";
         link_add(ctx, l, "%s has no route to %s",
@@ -93,7 +94,7 @@ route_add_link(struct ocf_ctx *ctx, struct link *l, const struct ec2_route *show
     if (shown->blackhole) {
         link_add(ctx, l, "%s blackholes %s (to %s)", l->container, CIDR_TEXT(&l->address), target);
     } else {
-        link_add(ctx, l, l->region == NULL ? "%s routes %s to %s" : "%s misroutes %s (to %s)",
+        link_add(ctx, l, l->region == nullptr ? "%s routes %s to %s" : "%s misroutes %s (to %s)",
                  l->container, CIDR_TEXT(&l->address), target);
     }
 }
@@ -102,7 +103,7 @@ route_add_link(struct ocf_ctx *ctx, struct link *l, const struct ec2_route *show
 bool
 route_is_held(struct ocf_ctx *ctx, const struct link *l, struct rival *r)
 {
-    struct aws_session *session = l->session == NULL ? &ctx->client.session : l->session;
+    struct aws_session *session = l->session == nullptr ? &ctx->client.session : l->session;
     bool spans_regions = rival_is(r, "transit-gateway-vip");
 
     if (l->indirect || r->is_here || !(spans_regions || rival_is(r, "route-table-vip")) ||
@@ -122,12 +123,11 @@ route_is_held(struct ocf_ctx *ctx, const struct link *l, struct rival *r)
  * CreateTransitGatewayRoute.
  */
 void
-route_call(struct ocf_ctx *ctx, const struct link *l, enum link_change change, bool dry_run,
+route_call(struct ocf_ctx *, const struct link *l, enum link_change change, bool dry_run,
            struct aws_call *ret)
 {
     bool create = l->fit == LINK_MISSING;
 
-    (void)ctx;
     (void)change; /* always LINK_TAKE, because a stop leaves the routes unchanged */
     if (resource_id_is(l->container, "tgw-rtb")) {
         aws_call_init(ret, &ec2_service,
@@ -153,7 +153,7 @@ route_call(struct ocf_ctx *ctx, const struct link *l, enum link_change change, b
 static void
 report_denied_table(const struct ocf_ctx *ctx, const struct link *l, const struct aws_call *c)
 {
-    const char *region = l->session == NULL ? ctx->client.session.region : l->session->region;
+    const char *region = l->session == nullptr ? ctx->client.session.region : l->session->region;
     size_t n = 0;
 
     for (size_t i = 0; i < ctx->findings->n; i++) {
@@ -169,7 +169,7 @@ report_denied_table(const struct ocf_ctx *ctx, const struct link *l, const struc
 }
 
 void
-route_settle(struct ocf_ctx *ctx, const struct link *l, enum link_change change, struct aws_call *c)
+route_settle(struct ocf_ctx *ctx, const struct link *l, enum link_change, struct aws_call *c)
 {
     /*
      * If a VPC route does not exist, EC2 returns the general code InvalidParameterValue. The cause
@@ -177,12 +177,11 @@ route_settle(struct ocf_ctx *ctx, const struct link *l, enum link_change change,
      */
     bool is_gone = c->error.code == -ERR_NOT_FOUND ||
                    (strcmp(c->error.aws_code, "InvalidParameterValue") == 0 &&
-                    strstr(c->error.text, "There is no route defined") != NULL);
+                    strstr(c->error.text, "There is no route defined") != nullptr);
 
-    (void)change;
     /* An error with advice of its own comes from another policy than that of the role. */
     if (!c->write && c->error.code == -ERR_DENIED && c->error.advice[0] == '\0' &&
-        ctx->findings != NULL && resource_id_is(l->container, "rtb")) {
+        ctx->findings != nullptr && resource_id_is(l->container, "rtb")) {
         report_denied_table(ctx, l, c);
     }
     if (is_gone) {
@@ -209,12 +208,12 @@ route_find_target(const struct ec2_route_tables *all, const char *vpc_id, const 
         const struct ec2_route_table *table = &all->tables[i];
         const struct ec2_route *route = ec2_find_route(table, a);
 
-        if (route != NULL && strcmp(table->vpc_id, vpc_id) == 0 &&
+        if (route != nullptr && strcmp(table->vpc_id, vpc_id) == 0 &&
             (resource_id_is(route->target, "eni") || resource_id_is(route->target, "tgw"))) {
             return route->target;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 void
@@ -238,10 +237,9 @@ route_disable_source_dest_check(struct ocf_ctx *ctx, struct route_params *params
     if (params->disable_source_dest_check && !params->check_turned_off) {
         rc = source_dest_turn_off(ctx, eni_id, false, e);
         /* The write is only a precaution against a stale read, so the start can do without it. */
-        if (rc == -ERR_DENIED &&
-            source_dest_ask(ctx, eni_id, &(struct err){0}) == SOURCE_DEST_OFF) {
+        if (rc == -ERR_DENIED && source_dest_ask(ctx, eni_id, &(struct err){}) == SOURCE_DEST_OFF) {
             ocf_warn(ctx, OFF_BUT_DENIED, e);
-            *e = (struct err){0};
+            *e = (struct err){};
             rc = 0;
         }
         params->check_turned_off = rc == 0;
@@ -271,7 +269,7 @@ watch_check(struct ocf_ctx *ctx, const struct route_params *params, const char *
 {
     bool is_monitor = ctx->operation == OCF_OP_MONITOR;
     enum source_dest check = SOURCE_DEST_UNKNOWN;
-    struct err e = {0};
+    struct err e = {};
 
     if (params->check_turned_off || (!is_monitor && !params->disable_source_dest_check)) {
         return;
@@ -323,10 +321,10 @@ void
 route_preflight_eni(struct ocf_ctx *ctx, const struct route_params *params, const char *eni_id,
                     bool is_here)
 {
-    struct err e = {0};
+    struct err e = {};
     enum source_dest check = source_dest_ask(ctx, eni_id, &e);
     bool may_turn_off = params->disable_source_dest_check;
-    enum ocf_state routes = link_state(ctx, &(struct err){0});
+    enum ocf_state routes = link_state(ctx, &(struct err){});
     bool is_active = is_here && (routes == OCF_ACTIVE || routes == OCF_DEGRADED);
 
     if (check == SOURCE_DEST_OFF) {
@@ -344,7 +342,7 @@ route_preflight_eni(struct ocf_ctx *ctx, const struct route_params *params, cons
     if (!may_turn_off) {
         return;
     }
-    e = (struct err){0};
+    e = (struct err){};
     if (source_dest_turn_off(ctx, eni_id, true, &e) == -ERR_DENIED && check == SOURCE_DEST_OFF) {
         ocf_warn(ctx, OFF_BUT_DENIED, &e);
     } else {
@@ -356,7 +354,7 @@ void
 route_preflight_owner(struct ocf_ctx *ctx, const struct ec2_route_tables *all)
 {
     OCF_BUF struct buf own = BUF_INIT(AWS_ID_MAX);
-    struct err e = {0};
+    struct err e = {};
     bool is_denied = false;
 
     for (size_t i = 0; i < ctx->findings->n; i++) {
@@ -364,7 +362,7 @@ route_preflight_owner(struct ocf_ctx *ctx, const struct ec2_route_tables *all)
     }
     /* Without a denial, the node has credentials of the owner in some way. */
     if (!is_denied ||
-        aws_role_of(&ctx->aws_params->client.role_arn, ctx->client.session.region) != NULL) {
+        aws_role_of(&ctx->aws_params->client.role_arn, ctx->client.session.region) != nullptr) {
         return;
     }
     if (instance_account(&ctx->client.instance, ctx->deadline, &own, &e) < 0) {
@@ -393,4 +391,17 @@ route_preflight_edges(const struct ocf_ctx *ctx, const struct ec2_route_tables *
             OCF_FINDING(ctx, "address-not-carried", "gateway", t->edge_id, "address", ADDR_TEXT(a));
         }
     }
+}
+
+void
+route_report_lost(const struct ocf_ctx *ctx, const struct link *l)
+{
+    const char *region = l->region == nullptr ? ctx->client.session.region : l->region;
+    struct err command = {};
+
+    if (l->target[0] != '\0') {
+        (void)!route_advise_creation(&command, region, l);
+    }
+    OCF_FINDING(ctx, "route-lost", "table", l->container, "address", CIDR_TEXT(&l->address),
+                "region", region, "command", command.advice);
 }

@@ -76,6 +76,9 @@ void route_settle(struct ocf_ctx *ctx, const struct link *l, enum link_change ch
  */
 int route_advise_creation(struct err *e, const char *region, const struct link *l);
 
+/*! \brief For preflight(): print the link of a lost route. */
+void route_report_lost(const struct ocf_ctx *ctx, const struct link *l);
+
 /*! \brief Return the ENI or Transit Gateway to which a table of a VPC leads an address, or NULL. */
 const char *route_find_target(const struct ec2_route_tables *all, const char *vpc_id,
                               const struct addr *a);

@@ -10,8 +10,8 @@
 
 /* One answer of pacemaker-attrd has this part of all nodes, and is limited to 128 KiB, compressed.
  */
-#define PART_MAX 60000
-#define MORE     "+"
+constexpr int PART_MAX = 60000;
+#define MORE "+"
 
 #define NAME(shared, number) name_of((shared), (number), (char[NODE_ATTRIBUTE_MAX]){""})
 
@@ -36,7 +36,7 @@ take_part(void *arg, const char *node, const char *value)
         .number = r->number, .node = must_have(strdup(node)), .text = must_have(strdup(value))};
 
     ARRAY_PUSH(&r->shared->parts, &r->shared->n_parts, &part);
-    r->has_more = r->has_more || strstr(value, MORE) != NULL;
+    r->has_more = r->has_more || strstr(value, MORE) != nullptr;
 }
 
 int
@@ -83,7 +83,7 @@ write_to(const struct shared_connections *shared, const char *node, const struct
         buf_adds(&text, next < set->n ? MORE : "");
         if (strcmp(buf_str(&text), text_of(shared, node, number)) != 0) {
             TRY(node_attribute_set_private(node, NAME(shared, number),
-                                           text.len == 0 ? NULL : text.data, d, e));
+                                           text.len == 0 ? nullptr : text.data, d, e));
         }
     }
     return 0;
@@ -93,12 +93,12 @@ int
 shared_connections_write(const struct shared_connections *shared, const struct connections *set,
                          const char *own_node, bool keeps_own, struct deadline d, struct err *e)
 {
-    static const char *const argv[] = {"crm_node", "--partition", NULL};
-    static const struct connections none = {0};
+    static const char *const argv[] = {"crm_node", "--partition", nullptr};
+    static const struct connections none = {};
     OCF_BUF struct buf members = BUF_INIT(NODE_DATA_MAX);
 
     TRY(cib_ask(argv, d, &members, e));
-    for (char *rest = members.data, *node = NULL; (node = strsep(&rest, " \n")) != NULL;) {
+    for (char *rest = members.data, *node = nullptr; (node = strsep(&rest, " \n")) != nullptr;) {
         if (node[0] != '\0' && strcasecmp(node, own_node) != 0) {
             TRY(write_to(shared, node, set, d, e));
         }
@@ -114,5 +114,5 @@ shared_connections_done(struct shared_connections *shared)
         free(shared->parts[i].text);
     }
     free(shared->parts);
-    *shared = (struct shared_connections){0};
+    *shared = (struct shared_connections){};
 }

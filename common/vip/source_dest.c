@@ -5,6 +5,7 @@
 #include "aws/ec2.h"
 #include "base/fields.h"
 #include "base/log.h"
+#include "ocf/client.h"
 
 #include <stdio.h>
 
@@ -32,7 +33,7 @@ load(const struct ocf_ctx *ctx, const char *eni_id, enum source_dest *ret)
     OCF_BUF struct buf text = BUF_INIT(FIELD_MAX);
     char key[KEY_MAX];
     char f[FIELDS_MAX][FIELD_MAX];
-    const char *line = NULL;
+    const char *line = nullptr;
     uint64_t now_ms = deadline_now_ms(ctx->deadline);
     uint64_t at_ms = 0;
 
@@ -52,7 +53,7 @@ enum source_dest
 source_dest_ask(struct ocf_ctx *ctx, const char *eni_id, struct err *e)
 {
     struct deadline d = deadline_cap(ctx->deadline, ctx->aws_params->client.api_timeout_ms);
-    struct aws_session *aws = NULL;
+    struct aws_session *aws = nullptr;
     enum source_dest known = SOURCE_DEST_UNKNOWN;
     bool is_on = true;
 
@@ -77,7 +78,7 @@ enum source_dest
 source_dest_recall(struct ocf_ctx *ctx, const char *eni_id, bool may_ask)
 {
     enum source_dest known = SOURCE_DEST_UNKNOWN;
-    struct err ignored = {0};
+    struct err ignored = {};
 
     if (!load(ctx, eni_id, &known) && may_ask) {
         known = source_dest_ask(ctx, eni_id, &ignored);
@@ -92,7 +93,7 @@ source_dest_recall(struct ocf_ctx *ctx, const char *eni_id, bool may_ask)
 int
 source_dest_turn_off(struct ocf_ctx *ctx, const char *eni_id, bool dry_run, struct err *e)
 {
-    struct aws_session *aws = NULL;
+    struct aws_session *aws = nullptr;
     OCF_AWS_CALL struct aws_call c;
 
     aws_call_init(&c, &ec2_service, "ModifyNetworkInterfaceAttribute");

@@ -7,9 +7,9 @@
 #include <netinet/ip.h>
 #include <netinet/tcp.h>
 
-#define FLAGS_OFFSET  13
-#define WINDOW        1024
-#define RECEIVE_BYTES (8 << 20)
+constexpr int FLAGS_OFFSET = 13;
+constexpr int WINDOW = 1024;
+constexpr int RECEIVE_BYTES = 8 << 20;
 
 union socket_address {
     struct sockaddr any;
@@ -115,13 +115,13 @@ tickle_send(int fd, const struct connection *c, unsigned round)
 bool
 tickle_next_reset(int fd, const struct addr *local, struct connection *ret)
 {
-    uint8_t packet[sizeof(struct iphdr) + MAX_IPOPTLEN + sizeof(struct tcphdr)] = {0};
+    uint8_t packet[sizeof(struct iphdr) + MAX_IPOPTLEN + sizeof(struct tcphdr)] = {};
     struct addr peer = {.family = local->family};
-    struct tcphdr segment = {0};
+    struct tcphdr segment = {};
 
     /* Other segments may have arrived before the socket had its filter. */
     while ((segment.th_flags & TH_RST) == 0) {
-        union socket_address from = {.v6 = {0}};
+        union socket_address from = {.v6 = {}};
         socklen_t from_len = sizeof(from);
 
         if (recvfrom(fd, packet, sizeof(packet), 0, &from.any, &from_len) < 0) {

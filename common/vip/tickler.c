@@ -21,14 +21,14 @@
 #define KEY "tickling"
 
 /* Linux answers one tickle of a connection in 500 ms: net.ipv4.tcp_invalid_ratelimit. */
-#define ROUND_MS 600
-#define ROUNDS   100
+constexpr int ROUND_MS = 600;
+constexpr int ROUNDS = 100;
 /* The limit for an address that another resource is yet to add. */
-#define LIFE_MS (HOUR_MS / 2)
+constexpr uint64_t LIFE_MS = HOUR_MS / 2;
 
 /* A pause after each batch leaves room for other packets. */
-#define BATCH    100
-#define PAUSE_MS 1
+constexpr int BATCH = 100;
+constexpr int PAUSE_MS = 1;
 
 enum argument { ARG_RESOURCE = 1, ARG_STARTED, ARG_KIND, ARG_ADDRESSES };
 
@@ -88,7 +88,7 @@ source_init(struct source *s, const struct addr *address, bool is_translated,
 static void
 source_done(struct source *s)
 {
-    struct err e = {0};
+    struct err e = {};
 
     if (s->round > 0 && conntrack_forget_tickles(&s->old, true, &e) < 0) {
         log_warning("clients may be refused on their old ports: %s", e.text);
@@ -115,7 +115,7 @@ settle(struct source *s, const struct connection *c)
 {
     const struct connection *found = connections_find(&s->old, c);
 
-    if (found != NULL && !s->is_settled[found - s->old.items]) {
+    if (found != nullptr && !s->is_settled[found - s->old.items]) {
         s->is_settled[found - s->old.items] = true;
         s->n_settled++;
     }
@@ -142,10 +142,10 @@ static int
 run_round(const struct tickler *t, struct source *s, struct err *e)
 {
     const struct client_addresses own = {.local = {.items = {s->address}, .n = 1}};
-    OCF_CONNECTIONS struct connections here = {0};
-    int has_address = netif_has_addr(&s->address, 0, NULL, e);
+    OCF_CONNECTIONS struct connections here = {};
+    int has_address = netif_has_addr(&s->address, 0, nullptr, e);
     size_t n_sent = 0;
-    struct err dnat_error = {0};
+    struct err dnat_error = {};
 
     if (has_address <= 0) {
         return has_address;
@@ -203,8 +203,8 @@ run_rounds(struct tickler *t, struct err *e)
 static int
 end_connections(struct tickler *t, struct err *e)
 {
-    OCF_SHARED_CONNECTIONS struct shared_connections shared = {0};
-    OCF_CONNECTIONS struct connections all = {0};
+    OCF_SHARED_CONNECTIONS struct shared_connections shared = {};
+    OCF_CONNECTIONS struct connections all = {};
     int rc = 0;
 
     TRY(shared_connections_read(t->ctx.instance, t->ctx.deadline, &shared, e));
@@ -228,10 +228,10 @@ tickler_main(const struct ocf_agent *agent, int argc, char **argv)
 {
     struct tickler t = {.ctx = {.agent = agent,
                                 .instance = argv[ARG_RESOURCE],
-                                .deadline = deadline_in(&clock_system, NULL, LIFE_MS, -1)},
+                                .deadline = deadline_in(&clock_system, nullptr, LIFE_MS, -1)},
                         .started = argv[ARG_STARTED],
                         .of.is_translated = strcmp(argv[ARG_KIND], TRANSLATED) == 0};
-    struct err e = {0};
+    struct err e = {};
     char entity[256];
 
     for (int i = ARG_ADDRESSES; i < argc && t.of.local.n < PARAM_LIST_MAX; i++) {
@@ -270,17 +270,17 @@ tickler_or_ocf_main(const struct ocf_agent *agent, int argc, char **argv)
 static const char **
 environment_without_secrets(void)
 {
-    const char **chosen = NULL;
+    const char **chosen = nullptr;
     size_t n = 0;
 
     for (char **v = environ;; v++) {
         const char *variable = *v;
 
-        if (variable == NULL || text_begins_with(variable, "PATH=") ||
+        if (variable == nullptr || text_begins_with(variable, "PATH=") ||
             text_begins_with(variable, "PCMK_") || text_begins_with(variable, "HA_")) {
             ARRAY_PUSH(&chosen, &n, &variable);
         }
-        if (variable == NULL) {
+        if (variable == nullptr) {
             return chosen;
         }
     }
@@ -295,7 +295,7 @@ tickler_start(const struct ocf_ctx *ctx, const struct client_addresses *of)
     const char *argv[ARG_ADDRESSES + PARAM_LIST_MAX + 1] = {
         PROCESS_NAME, ctx->instance, started, of->is_translated ? TRANSLATED : "direct"};
     char texts[PARAM_LIST_MAX][ADDR_TEXT_MAX];
-    struct err e = {0};
+    struct err e = {};
 
     for (size_t i = 0; i < of->local.n; i++) {
         argv[ARG_ADDRESSES + i] = addr_text(&of->local.items[i], texts[i]);

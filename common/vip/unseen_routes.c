@@ -3,6 +3,7 @@
 #include "vip/unseen_routes.h"
 
 #include "base/log.h"
+#include "ocf/link.h"
 
 #include <stdio.h>
 
@@ -40,7 +41,7 @@ is_owed(const struct link *l, const struct buf *seen)
         return false;
     }
     (void)snprintf(line, sizeof(line), LINE_FORMAT, l->container, CIDR_TEXT(&l->address));
-    return strstr(buf_str(seen), line) == NULL;
+    return strstr(buf_str(seen), line) == nullptr;
 }
 
 /* Write the links that are owed, and mark them as right if AWS has accepted all writes. */
@@ -68,7 +69,7 @@ unseen_routes_write(struct ocf_ctx *ctx, struct ocf_probe *p)
 {
     OCF_BUF struct buf seen = BUF_INIT(CACHE_ENTRY_MAX);
     enum ocf_acquired result = OCF_ACQUIRE_NOTHING;
-    struct err e = {0};
+    struct err e = {};
 
     if (p->state == OCF_UNKNOWN || !ocf_entry_get(ctx, KEY, &seen)) {
         return;

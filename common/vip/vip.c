@@ -8,6 +8,8 @@
 #include "base/log.h"
 #include "base/state.h"
 #include "ocf/active_marker.h"
+#include "ocf/client.h"
+#include "ocf/link.h"
 #include "ocf/rivals.h"
 
 #include <stdio.h>
@@ -38,7 +40,7 @@ const struct param vip_rows[] = {
      .shortdesc = {"Label of the address", "アドレスのラベル"},
      .longdesc = {"IPv4 address label INTERFACE:LABEL, at most 15 characters in all.",
                   "IPv4 アドレスのラベル (INTERFACE:LABEL、全体で 15 文字以内)。"}},
-    {0},
+    {},
 };
 
 /* Return true if the agent itself adds addresses to the interface. */
@@ -58,7 +60,7 @@ started_key(const struct addr *a, char ret[KEY_MAX])
 static bool
 has_start_record(const struct ocf_ctx *ctx, const struct addr *a)
 {
-    return state_has(&ctx->cache, STARTED_KEY(a), NULL) == 1;
+    return state_has(&ctx->cache, STARTED_KEY(a), nullptr) == 1;
 }
 
 /*
@@ -69,7 +71,7 @@ static void
 record_start(const struct ocf_ctx *ctx, const struct vip_params *v)
 {
     for (size_t i = 0; i < v->addresses.n; i++) {
-        struct err e = {0};
+        struct err e = {};
 
         if (!has_start_record(ctx, &v->addresses.items[i]) &&
             state_touch(&ctx->cache, STARTED_KEY(&v->addresses.items[i]), &e) < 0) {
@@ -138,7 +140,7 @@ vip_look(const struct ocf_ctx *ctx, const struct vip_params *v, struct err *why)
 static bool
 has_network_prefix(const struct addr *a, struct netif_hit *ret)
 {
-    return netif_has_addr(a, 0, ret, NULL) == 1 && ret->prefix_len < a->prefix_len;
+    return netif_has_addr(a, 0, ret, nullptr) == 1 && ret->prefix_len < a->prefix_len;
 }
 
 static bool
@@ -187,13 +189,13 @@ vip_conclude(const struct ocf_ctx *ctx, const struct vip_params *v, struct ocf_p
 static bool
 is_primary(struct ocf_ctx *ctx, const struct addr *a, int index)
 {
-    struct instance_nic nic = {0};
-    struct ec2_instance *node = NULL;
+    struct instance_nic nic = {};
+    struct ec2_instance *node = nullptr;
     struct addr primary;
-    struct err ignored = {0};
+    struct err ignored = {};
     char name[IFNAMSIZ];
 
-    return if_indextoname((unsigned)index, name) != NULL &&
+    return if_indextoname((unsigned)index, name) != nullptr &&
            netif_by_name(name, &nic.link, &ignored) == 0 &&
            ocf_ec2_instance(ctx, &node, &ignored) == 0 &&
            instance_primary_ip(node, &nic, ctx->deadline, &primary, &ignored) == 0 &&
@@ -229,7 +231,7 @@ vip_assign(struct ocf_ctx *ctx, struct vip_params *v, const struct netif_link *l
     if (!adds_addresses(v)) {
         return active_marker_set(ctx, e);
     }
-    if (v->label != NULL &&
+    if (v->label != nullptr &&
         (size_t)snprintf(label, sizeof(label), "%s:%s", link->name, v->label) >= sizeof(label)) {
         return err_set(e, ERR_PARAM_LOCAL,
                        "label=\"%s\": \"%s:%s\" is too long: at most %d characters", v->label,
@@ -239,8 +241,8 @@ vip_assign(struct ocf_ctx *ctx, struct vip_params *v, const struct netif_link *l
     record_start(ctx, v);
     v->assigned = true;
     for (size_t i = 0; i < v->addresses.n; i++) {
-        TRY(netif_add_addr(&v->addresses.items[i], link->index, v->label == NULL ? NULL : label,
-                           e));
+        TRY(netif_add_addr(&v->addresses.items[i], link->index,
+                           v->label == nullptr ? nullptr : label, e));
     }
     return 0;
 }
@@ -257,7 +259,7 @@ bool
 vip_restore(struct ocf_ctx *ctx, struct vip_params *v, const struct instance_nic *nic)
 {
     bool is_started = adds_addresses(v);
-    struct err e = {0};
+    struct err e = {};
 
     for (size_t i = 0; i < v->addresses.n; i++) {
         is_started = is_started && has_start_record(ctx, &v->addresses.items[i]);
@@ -290,7 +292,7 @@ vip_remove(struct ocf_ctx *ctx, struct vip_params *v, struct err *e)
         int rc = 0;
 
         if (has_start_record(ctx, a) || !has_network_prefix(a, &hit)) {
-            rc = netif_del_addr(a, first == 0 ? e : NULL);
+            rc = netif_del_addr(a, first == 0 ? e : nullptr);
         }
         if (rc == 0) {
             cache_drop(&ctx->cache, STARTED_KEY(a));
@@ -305,7 +307,7 @@ vip_warn_of_left(const struct ocf_ctx *ctx, const struct vip_params *v)
 {
     for (size_t i = 0; v->assign_address && i < v->addresses.n; i++) {
         struct netif_hit hit;
-        struct err why = {0};
+        struct err why = {};
 
         if (has_network_prefix(&v->addresses.items[i], &hit)) {
             (void)err_set(

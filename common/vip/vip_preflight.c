@@ -53,7 +53,7 @@ vip_preflight(struct ocf_ctx *ctx, const struct vip_params *v, const struct inst
 {
     for (const struct addr *a = v->addresses.items; a < v->addresses.items + v->addresses.n; a++) {
         char net[ADDR_TEXT_MAX];
-        struct err e = {0};
+        struct err e = {};
 
         if (find_network(ctx, nic, place, a, net, &e) < 0) {
             ocf_finding_of(ctx, "the networks of the interface", &e);
@@ -71,7 +71,7 @@ vip_preflight(struct ocf_ctx *ctx, const struct vip_params *v, const struct inst
     }
     replies_preflight(ctx, &v->addresses, nic);
     if (v->assign_address && v->addresses.n > 0) {
-        struct findings list = {0};
+        struct findings list = {};
 
         network_managers_check("", &nic->link, &list);
         ocf_take_findings(ctx, &list);
@@ -83,7 +83,7 @@ vip_preflight(struct ocf_ctx *ctx, const struct vip_params *v, const struct inst
 bool
 vip_preflight_is_here(const struct ocf_ctx *ctx, const struct vip_params *v)
 {
-    struct err e = {0};
+    struct err e = {};
     enum ocf_state state = vip_look(ctx, v, &e);
 
     if (state == OCF_UNKNOWN) {

@@ -4,14 +4,38 @@ library.
 """
 
 import re
+from collections import defaultdict
 from collections.abc import Iterator
+from graphlib import CycleError, TopologicalSorter
 from pathlib import PurePosixPath
 
 from lint.csource import Finding, code_of, is_c, line_at
 
-# The layers of common/, the lowest first. Each may include itself and those before it. An agent may
-# include all of them and its own folder, but no other agent's.
-LAYERS = ("base", "aws", "cluster", "check", "history", "ocf", "vip")
+# The layers of common/, each with those that it builds on. It may include these, and all that they
+# may include. An agent may include all layers and its own folder, but no other agent's.
+LAYERS = {
+    "base": (),
+    "aws": ("base",),
+    "cluster": ("aws",),
+    "findings": ("cluster",),
+    "check": ("findings",),
+    "history": ("findings",),
+    "ocf": ("findings",),
+    "vip": ("ocf",),
+}
+
+# The same for the folders of the operator's command. Its main() may include all of them.
+COMMAND = PurePosixPath("agents/ocf-aws")
+ROOMS = {
+    "cli": (),
+    "verdict": ("cli",),
+    "status": ("verdict",),
+    "operate": ("status",),
+    "notify": ("status",),
+    "setup": ("cli",),
+    "data": ("operate", "setup"),
+    "upgrade": ("operate",),
+}
 
 # The folders of cts/ that each folder may import; tools/ and tests/ may import all.
 IMPORTS = {
@@ -44,17 +68,27 @@ _IMPORT = re.compile(r"^\s*(?:from|import) (\w+)", re.MULTILINE)
 _INCLUDE = re.compile(r'^\s*#\s*include\s*([<"])([^>"]+)[>"]', re.MULTILINE)
 
 
-def _own_problem(folder: PurePosixPath, header: str) -> str | None:
-    """Return what is wrong with an include of a header of this repository; None if nothing is."""
-    layer = header.rpartition("/")[0]
-    if folder.parts[0] == "agents" and not layer:
-        return None
-    if layer not in LAYERS:
-        allowed = ", ".join(f"{name}/" for name in LAYERS)
-        return f'"{header}" is in no layer of common/: {allowed}'
-    if folder.parts[0] == "common" and LAYERS.index(layer) > LAYERS.index(folder.name):
-        return f'{folder}/ must not include "{header}", which is in a higher layer'
-    return None
+def _below(table: dict[str, tuple[str, ...]], name: str) -> set[str]:
+    """Return a folder of LAYERS or ROOMS with all that it builds on."""
+    return {name}.union(*(_below(table, lower) for lower in table[name]))
+
+
+def _may_include(folder: PurePosixPath) -> set[str] | None:
+    """Return what may stand before a header's name in a folder; None if it may have no C."""
+    if folder.parent == PurePosixPath("common"):
+        return _below(LAYERS, folder.name) if folder.name in LAYERS else None
+    if folder == COMMAND:
+        return {*LAYERS, *ROOMS}
+    if folder.parent == COMMAND:
+        return {*LAYERS, *_below(ROOMS, folder.name)} if folder.name in ROOMS else None
+    return {"", *LAYERS} if folder.parts[0] == "agents" and len(folder.parts) > 1 else None
+
+
+def _module_of(folder: PurePosixPath, header: str) -> str:
+    """Return the path, without its suffix, of a header that a file in a folder includes."""
+    top = header.rpartition("/")[0]
+    root = PurePosixPath("common") if top in LAYERS else COMMAND if top in ROOMS else folder
+    return str((root / header).with_suffix(""))
 
 
 def _only(names: set[str]) -> str:
@@ -87,22 +121,33 @@ def check_imports(files: dict[str, str]) -> Iterator[Finding]:
 
 
 def check(files: dict[str, str]) -> Iterator[Finding]:
-    """Yield every include in common/ and agents/ that the layers do not allow; tests may include
-    everything.
+    """Yield every include in common/ and agents/ that the layers do not allow, and a circle of
+    modules. A module is a source with its header. Tests may include everything.
     """
+    uses: dict[str, set[str]] = defaultdict(set)
     for name, text in files.items():
         path = PurePosixPath(name)
         if not is_c(name) or path.parts[0] not in ("common", "agents") or "tests" in path.parts:
             continue
-        depth = 4 if name.startswith(("agents/postgresql/decide/", "agents/nginx/accepts/")) else 3
-        if len(path.parts) != depth or (path.parts[0] == "common" and path.parts[1] not in LAYERS):
-            yield Finding(name, 1, "C source must be in common/LAYER/ or agents/AGENT/")
+        allowed = _may_include(path.parent)
+        if allowed is None:
+            yield Finding(name, 1, "C source must be in a layer of common/ or in agents/AGENT/")
             continue
+        module = str(path.with_suffix(""))
         code = code_of(text, keep_strings=True)
         for match in _INCLUDE.finditer(code):
+            problem = None
             if match[1] == "<":
                 problem = _library_problem(path.name, match[2])
+            elif match[2].rpartition("/")[0] in allowed:
+                uses[module] |= {_module_of(path.parent, match[2])} - {module}
             else:
-                problem = _own_problem(path.parent, match[2])
+                folders = ", ".join(f"{top}/" for top in sorted(allowed) if top)
+                problem = f'{path.parent}/ must not include "{match[2]}"; allowed are {folders}'
             if problem is not None:
                 yield Finding(name, line_at(code, match.start(1)), problem)
+    try:
+        TopologicalSorter(uses).prepare()
+    except CycleError as error:
+        circle = error.args[1][::-1]
+        yield Finding(f"{circle[0]}.h", 1, f"circle of includes: {' -> '.join(circle)}")

@@ -2,7 +2,7 @@
 # Checks style and types, and runs the static analysers.
 
 C_FILES := $(wildcard common/*/*.[ch] common/*/tests/*.[ch] agents/*/*.[ch] agents/*/*/*.[ch])
-LINTS   := lint-format lint-rules lint-tidy lint-analyzer lint-cppcheck lint-shell lint-python \
+LINTS   := lint-format lint-rules lint-tidy lint-analyzer lint-shell lint-python \
            lint-steps lint-types lint-cloudformation lint-workflow
 
 .PHONY: $(LINTS)
@@ -12,14 +12,14 @@ lint: deps
 	$(MAKE) --no-print-directory $(LINTS)
 
 lint-format:
-	clang-format --dry-run -Werror $(C_FILES)
+	clang-format-22 --dry-run -Werror $(C_FILES)
 
 lint-rules:
 	$(PYTHON_RUN) -m lint
 
 # Tests replace functions of libraries, which is what the analysers warn of.
 lint-tidy: $(B)/pkg-config
-	$(PYTHON_RUN) -m lint.tidy $(SOURCES) -- $(OLDEST_STANDARD) $(ALL_CPPFLAGS)
+	$(PYTHON_RUN) -m lint.tidy $(SOURCES) -- $(STANDARD) $(ALL_CPPFLAGS)
 
 # gcc's own analyser, over what has changed; it finds the same at any level of optimisation, at none
 # the soonest.
@@ -34,14 +34,10 @@ build/analyzer/common/base/text.o: ANALYZER += -Wno-analyzer-use-of-uninitialize
 
 build/analyzer/%.o: %.c $(B)/pkg-config
 	@mkdir -p $(@D)
-	@gcc $(ALL_CPPFLAGS) $(OLDEST_STANDARD) -O0 $(ANALYZER) -Werror -MMD -MP -c -o $@ $<
+	@gcc $(ALL_CPPFLAGS) $(STANDARD) -O0 $(ANALYZER) -Werror -MMD -MP -c -o $@ $<
 
 lint-analyzer:
 	$(SUBMAKE) $(ANALYZED)
-
-lint-cppcheck:
-	cppcheck --quiet --error-exitcode=1 --enable=warning,performance,portability --std=c11 \
-	    --inline-suppr -D_GNU_SOURCE -Icommon $(SOURCES)
 
 # The parts of a program are checked when they are joined.
 lint-shell: $(B)/libexec/mirror $(B)/provider/drbd $(B)/libexec/postgresql-query $(B)/libexec/postgresql-closed

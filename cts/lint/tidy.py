@@ -15,7 +15,10 @@ def tidy(path: str, flags: list[str]) -> str:
     # A separate process for each file, because clang 14 carries state from one file to the next
     # (va_list).
     done = subprocess.run(
-        ["clang-tidy", "--quiet", path, "--", *flags], capture_output=True, text=True, check=False
+        ["clang-tidy-22", "--quiet", path, "--", *flags],
+        capture_output=True,
+        text=True,
+        check=False,
     )
     return "" if done.returncode == 0 else done.stdout + done.stderr
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Writes docs/operate/findings.md and its Japanese twin from the files in common/check/catalogue."""
+"""Writes docs/operate/findings.md and its Japanese twin from the files in common/findings/catalogue."""
 
 import re
 import sys
@@ -10,7 +10,7 @@ from harness.pages import anchors
 from harness.recommended import RECOMMENDED
 from lab.state import REPOSITORY
 
-CATALOGUE = REPOSITORY / "common" / "check" / "catalogue"
+CATALOGUE = REPOSITORY / "common" / "findings" / "catalogue"
 PLACES = {"en": REPOSITORY / "docs", "ja": REPOSITORY / "docs" / "ja"}
 PLACEHOLDER = re.compile(r"\{([a-z_]+)(?::time)?\}")
 # The Japanese names are those that `ocf-aws` prints.
@@ -18,7 +18,7 @@ SEVERITIES = {"ok": "正常", "note": "情報", "unknown": "不明", "warning": 
 
 _HEADER = """\
 <!-- SPDX-License-Identifier: GPL-2.0-or-later -->
-<!-- `make generated` writes this page from common/check/catalogue. -->"""
+<!-- `make generated` writes this page from common/findings/catalogue. -->"""
 _OPENING = {
     "en": """\
 # Findings

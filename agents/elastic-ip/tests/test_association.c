@@ -2,6 +2,8 @@
 #include "tests/fake_instance.h"
 
 #include "../association.h"
+#include "ocf/client.h"
+#include "ocf/link.h"
 
 #define WEB   "52.9.0.12"
 #define ALLOC "eipalloc-0123456789abcdef0"
@@ -13,34 +15,29 @@
     IMDS_GIVES_TOKEN, IMDS_GIVES_IDS, IMDS_GIVES(V4S, "10.0.1.10\n10.0.1.11\n10.0.1.1")
 
 #define LEADS_TO(address, eni, private)                                                            \
-    {                                                                                              \
-        .body = "Action=DescribeAddresses", .status = 200,                                         \
-        .answer = "<DescribeAddressesResponse><addressesSet><item><publicIp>" address              \
-                  "</publicIp><allocationId>" ALLOC "</allocationId><associationId>" ASSOC         \
-                  "</associationId><networkInterfaceId>" eni                                       \
-                  "</networkInterfaceId><privateIpAddress>" private "</privateIpAddress></item></" \
-                                                                    "addressesSet></"              \
-                                                                    "DescribeAddressesResponse>"   \
-    }
+    {.body = "Action=DescribeAddresses",                                                           \
+     .status = 200,                                                                                \
+     .answer = "<DescribeAddressesResponse><addressesSet><item><publicIp>" address                 \
+               "</publicIp><allocationId>" ALLOC "</allocationId><associationId>" ASSOC            \
+               "</associationId><networkInterfaceId>" eni                                          \
+               "</networkInterfaceId><privateIpAddress>" private "</privateIpAddress></item></"    \
+               "addressesSet></"                                                                   \
+               "DescribeAddressesResponse>"}
 #define LEADS_NOWHERE                                                                              \
-    {                                                                                              \
-        .body = "Action=DescribeAddresses", .status = 200,                                         \
-        .answer = "<DescribeAddressesResponse><addressesSet><item><publicIp>" WEB                  \
-                  "</publicIp><allocationId>" ALLOC                                                \
-                  "</allocationId></item></addressesSet></DescribeAddressesResponse>"              \
-    }
+    {.body = "Action=DescribeAddresses",                                                           \
+     .status = 200,                                                                                \
+     .answer = "<DescribeAddressesResponse><addressesSet><item><publicIp>" WEB                     \
+               "</publicIp><allocationId>" ALLOC                                                   \
+               "</allocationId></item></addressesSet></DescribeAddressesResponse>"}
 #define REFUSES(status_, code)                                                                     \
-    {                                                                                              \
-        .body = "Action=DescribeAddresses", .status = (status_),                                   \
-        .answer = FAKE_EC2_ERROR(code, "m")                                                        \
-    }
+    {.body = "Action=DescribeAddresses", .status = (status_), .answer = FAKE_EC2_ERROR(code, "m")}
 
 static struct addr
 ip(const char *text)
 {
-    struct addr a = {0};
+    struct addr a = {};
 
-    assert_true(text == NULL || addr_parse(text, &a));
+    assert_true(text == nullptr || addr_parse(text, &a));
     return a;
 }
 
@@ -51,7 +48,7 @@ params(const char *public_ip, const char *private_ip)
     struct elastic_ip p = {
         .public_ip = ip(public_ip), .private_ip = ip(private_ip), .interface = FAKE_LINK};
 
-    if (public_ip == NULL) {
+    if (public_ip == nullptr) {
         (void)snprintf(p.allocation_id, sizeof(p.allocation_id), "%s", ALLOC);
     }
     return p;
@@ -85,19 +82,19 @@ shown_by_imds_asks_for_this_address_only(void **state)
         const char *answer; /* NULL: 404 */
         bool shown;
     } cases[] = {
-        {"leads here", NULL, "10.0.1.10", true},
-        {"leads here, with a line end", NULL, "10.0.1.10\n", true},
-        {"to an address that is not the primary one", NULL, "10.0.1.11", false},
-        {"to one that the primary one begins like", NULL, "10.0.1.1", false},
-        {"to the primary one among others", NULL, "10.0.1.11\n10.0.1.10", true},
-        {"does not", NULL, NULL, false},
-        {"is empty", NULL, "", false},
+        {"leads here", nullptr, "10.0.1.10", true},
+        {"leads here, with a line end", nullptr, "10.0.1.10\n", true},
+        {"to an address that is not the primary one", nullptr, "10.0.1.11", false},
+        {"to one that the primary one begins like", nullptr, "10.0.1.1", false},
+        {"to the primary one among others", nullptr, "10.0.1.11\n10.0.1.10", true},
+        {"does not", nullptr, nullptr, false},
+        {"is empty", nullptr, "", false},
         {"to the address wanted", "10.0.1.10", "10.0.1.10", true},
         {"to one that begins like it", "10.0.1.1", "10.0.1.10", false},
         {"to one that it begins like", "10.0.1.10", "10.0.1.1", false},
         {"to another", "10.0.1.10", "10.0.1.11", false},
         {"among others", "10.0.1.11", "10.0.1.10\n10.0.1.11", true},
-        {"what is no address", NULL, "<html/>", false},
+        {"what is no address", nullptr, "<html/>", false},
     };
     struct fake *f = *state;
 
@@ -108,9 +105,9 @@ shown_by_imds_asks_for_this_address_only(void **state)
         FAKE_INSTANCE ctx;
 
         print_message("  %s\n", cases[i].name);
-        fake_instance_init(f, &ctx, NULL);
+        fake_instance_init(f, &ctx, nullptr);
         FAKE_SCRIPT(f, {.url = LEAF,
-                        .status = cases[i].answer == NULL ? 404 : 200,
+                        .status = cases[i].answer == nullptr ? 404 : 200,
                         .answer = cases[i].answer});
         assert_int_equal(shown(&ctx, &p) == 1, cases[i].shown);
         assert_string_equal(f->requests[f->n_requests - 1].url, FAKE_IMDS LEAF);
@@ -125,11 +122,11 @@ static void
 shown_by_imds_longer_and_shorter_address_told_apart(void **state)
 {
     struct fake *f = *state;
-    struct elastic_ip web = params(WEB, NULL);
-    struct elastic_ip other = params("52.9.0.123", NULL);
+    struct elastic_ip web = params(WEB, nullptr);
+    struct elastic_ip other = params("52.9.0.123", nullptr);
     FAKE_INSTANCE ctx;
 
-    fake_instance_init(f, &ctx, NULL);
+    fake_instance_init(f, &ctx, nullptr);
     FAKE_SCRIPT(f, IMDS_GIVES_NIC,
                 IMDS_GIVES(FAKE_MACS "ipv4-associations/52.9.0.123", "10.0.1.10"),
                 IMDS_LACKS(LEAF));
@@ -144,21 +141,21 @@ static void
 shown_by_imds_not_without_imds_or_interface(void **state)
 {
     struct fake *f = *state;
-    struct elastic_ip p = params(WEB, NULL);
+    struct elastic_ip p = params(WEB, nullptr);
     FAKE_INSTANCE ctx;
     FAKE_INSTANCE disabled;
     FAKE_INSTANCE silent;
 
-    fake_instance_init(f, &ctx, NULL);
+    fake_instance_init(f, &ctx, nullptr);
     p.interface = "nope";
     assert_true(shown(&ctx, &p) < 0);
     assert_int_equal(f->n_requests, 0);
     p.interface = FAKE_LINK;
     FAKE_SCRIPT(f, {.method = "PUT", .status = 403});
-    fake_instance_init(f, &disabled, NULL);
+    fake_instance_init(f, &disabled, nullptr);
     assert_true(shown(&disabled, &p) < 0);
     FAKE_SCRIPT(f, {.takes_ms = UINT64_MAX, .times = FAKE_ALWAYS});
-    fake_instance_init(f, &silent, NULL);
+    fake_instance_init(f, &silent, nullptr);
     assert_true(shown(&silent, &p) < 0);
 }
 
@@ -167,18 +164,18 @@ static void
 shown_by_imds_by_allocation_id_once_it_is_known(void **state)
 {
     struct fake *f = *state;
-    struct elastic_ip p = params(NULL, NULL);
-    struct err e = {0};
+    struct elastic_ip p = params(nullptr, nullptr);
+    struct err e = {};
     FAKE_INSTANCE ctx;
     FAKE_INSTANCE next;
 
-    fake_instance_init(f, &ctx, NULL);
+    fake_instance_init(f, &ctx, nullptr);
     assert_true(shown(&ctx, &p) < 0);
     assert_int_equal(f->n_requests, 0);
     FAKE_SCRIPT(f, IMDS_GIVES_NIC, LEADS_TO(WEB, FAKE_ENI, "10.0.1.10"));
     assert_int_equal(ask(&ctx, &p, &e), OCF_ACTIVE);
     FAKE_SCRIPT(f, IMDS_GIVES(LEAF, "10.0.1.10"));
-    fake_instance_init(f, &next, NULL);
+    fake_instance_init(f, &next, nullptr);
     assert_int_equal(shown(&next, &p), 1);
     assert_int_equal(fake_count(f, "Action="), 1);
     /* What is no address was not put there by us. */
@@ -197,7 +194,7 @@ read_compares_interface_and_address(void **state)
         enum ocf_state state;
         const char *text;
     } cases[] = {
-        {NULL, LEADS_TO(WEB, FAKE_ENI, "10.0.1.10"), OCF_ACTIVE, ""},
+        {nullptr, LEADS_TO(WEB, FAKE_ENI, "10.0.1.10"), OCF_ACTIVE, ""},
         {"10.0.1.10", LEADS_TO(WEB, FAKE_ENI, "10.0.1.10"), OCF_ACTIVE, ""},
         {"10.0.1.1", LEADS_TO(WEB, FAKE_ENI, "10.0.1.10"), OCF_DEGRADED,
          WEB " is associated with 10.0.1.10, another address of " FAKE_ENI},
@@ -205,19 +202,19 @@ read_compares_interface_and_address(void **state)
          WEB " is associated with 10.0.1.1, another address of " FAKE_ENI},
         {"10.0.1.10", LEADS_TO(WEB, FAKE_ANOTHER, "10.0.1.10"), OCF_ELSEWHERE,
          WEB " is associated with " FAKE_ANOTHER ", not with this node"},
-        {NULL, LEADS_TO(WEB, "eni-01234567", "10.0.1.11"), OCF_ELSEWHERE,
+        {nullptr, LEADS_TO(WEB, "eni-01234567", "10.0.1.11"), OCF_ELSEWHERE,
          WEB " is associated with eni-01234567, not with this node"},
-        {NULL, LEADS_NOWHERE, OCF_INACTIVE, WEB " is associated with no interface"},
+        {nullptr, LEADS_NOWHERE, OCF_INACTIVE, WEB " is associated with no interface"},
         {"10.0.1.10", LEADS_NOWHERE, OCF_INACTIVE, WEB " is associated with no interface"},
     };
 
     FAKE_SCRIPT(*state, IMDS_GIVES_NIC);
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct elastic_ip p = params(i % 2 == 0 ? WEB : NULL, cases[i].wanted);
-        struct err why = {0};
+        struct elastic_ip p = params(i % 2 == 0 ? WEB : nullptr, cases[i].wanted);
+        struct err why = {};
         FAKE_INSTANCE ctx;
 
-        fake_instance_init(*state, &ctx, NULL);
+        fake_instance_init(*state, &ctx, nullptr);
         FAKE_SCRIPT(*state, cases[i].answer);
         assert_int_equal(ask(&ctx, &p, &why), cases[i].state);
         assert_string_equal(why.text, cases[i].text);
@@ -233,7 +230,7 @@ read_compares_interface_and_address(void **state)
 
 /* A release names the association only, so it cannot end that of the next node. */
 static void
-calls_take_the_address_from_anybody_and_release_only_their_own(void **state)
+calls_take_the_address_from_anybody_and_release_only_their_own(void **)
 {
     static const struct {
         struct link link;
@@ -242,17 +239,16 @@ calls_take_the_address_from_anybody_and_release_only_their_own(void **state)
         bool dry_run;
         const char *body;
     } cases[] = {
-        {{.fit = LINK_ELSEWHERE}, NULL, LINK_TAKE, false, ASSOCIATE "&AllowReassociation=true"},
+        {{.fit = LINK_ELSEWHERE}, nullptr, LINK_TAKE, false, ASSOCIATE "&AllowReassociation=true"},
         {{.fit = LINK_DRIFTED},
          "10.0.1.11",
          LINK_TAKE,
          true,
          ASSOCIATE "&PrivateIpAddress=10.0.1.11&AllowReassociation=true&DryRun=true"},
-        {{.fit = LINK_RIGHT}, NULL, LINK_RELEASE, false, DISASSOCIATE ASSOC},
-        {{.fit = LINK_ELSEWHERE}, NULL, LINK_RELEASE, true, DISASSOCIATE ASSOC "&DryRun=true"},
+        {{.fit = LINK_RIGHT}, nullptr, LINK_RELEASE, false, DISASSOCIATE ASSOC},
+        {{.fit = LINK_ELSEWHERE}, nullptr, LINK_RELEASE, true, DISASSOCIATE ASSOC "&DryRun=true"},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct elastic_ip p = {.private_ip = ip(cases[i].private_ip),
                                .nic = {.eni_id = FAKE_ENI},
@@ -269,11 +265,11 @@ static void
 read_by_both_must_agree(void **state)
 {
     struct fake *f = *state;
-    struct elastic_ip p = params(NULL, NULL);
-    struct err e = {0};
+    struct elastic_ip p = params(nullptr, nullptr);
+    struct err e = {};
     FAKE_INSTANCE ctx;
 
-    fake_instance_init(f, &ctx, NULL);
+    fake_instance_init(f, &ctx, nullptr);
     FAKE_SCRIPT(f, IMDS_GIVES_NIC, LEADS_TO(WEB, FAKE_ENI, "10.0.1.10"),
                 LEADS_TO(WEB, FAKE_ENI, "10.0.1.10"));
     p.public_ip = ip(WEB);
@@ -292,11 +288,11 @@ elastic_ip_find_displaced_by_the_private_address(void **state)
     struct fake *f = *state;
     struct elastic_ip p = params(WEB, "10.0.1.10");
     struct addr displaced = ip("52.9.0.2");
-    struct addr found = {0};
-    struct err e = {0};
+    struct addr found = {};
+    struct err e = {};
     FAKE_INSTANCE ctx;
 
-    fake_instance_init(f, &ctx, NULL);
+    fake_instance_init(f, &ctx, nullptr);
     FAKE_SCRIPT(f, IMDS_GIVES_TOKEN, IMDS_GIVES_IDS,
                 IMDS_GIVES(FAKE_MACS "public-ipv4s", "52.9.0.1\n52.9.0.2"),
                 IMDS_GIVES(FAKE_MACS "ipv4-associations/52.9.0.1", "10.0.1.11"),
@@ -327,12 +323,12 @@ read_not_there_is_loss_or_configuration(void **state)
 
     FAKE_SCRIPT(f, IMDS_GIVES_NIC);
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct elastic_ip by_id = params(NULL, NULL);
-        struct elastic_ip by_address = params(WEB, NULL);
-        struct err e = {0};
+        struct elastic_ip by_id = params(nullptr, nullptr);
+        struct elastic_ip by_address = params(WEB, nullptr);
+        struct err e = {};
         FAKE_INSTANCE ctx;
 
-        fake_instance_init(f, &ctx, NULL);
+        fake_instance_init(f, &ctx, nullptr);
         ctx.operation = cases[i].operation;
         if (cases[i].verdict == OCF_INACTIVE) {
             FAKE_SCRIPT(f, IMDS_LACKS(LEAF)); /* before it is believed */
@@ -359,11 +355,11 @@ read_refused_tells_the_words_of_aws(void **state)
 
     FAKE_SCRIPT(f, IMDS_GIVES_TOKEN, IMDS_GIVES_IDS);
     for (size_t i = 0; i < ARRAY_LEN(operations); i++) {
-        struct elastic_ip p = params(WEB, NULL);
-        struct err e = {0};
+        struct elastic_ip p = params(WEB, nullptr);
+        struct err e = {};
         FAKE_INSTANCE ctx;
 
-        fake_instance_init(f, &ctx, NULL);
+        fake_instance_init(f, &ctx, nullptr);
         ctx.operation = operations[i];
         FAKE_SCRIPT(f, {.status = 400,
                         .answer = FAKE_EC2_ERROR(
@@ -382,11 +378,11 @@ static void
 read_not_there_but_shown_by_imds_is_degraded(void **state)
 {
     struct fake *f = *state;
-    struct elastic_ip p = params(WEB, NULL);
-    struct err e = {0};
+    struct elastic_ip p = params(WEB, nullptr);
+    struct err e = {};
     FAKE_INSTANCE ctx;
 
-    fake_instance_init(f, &ctx, NULL);
+    fake_instance_init(f, &ctx, nullptr);
     ctx.operation = OCF_OP_MONITOR;
     FAKE_SCRIPT(f, IMDS_GIVES_NIC, IMDS_GIVES(LEAF, "10.0.1.10"),
                 REFUSES(400, "InvalidAddress.NotFound"));
@@ -410,11 +406,11 @@ read_failures_are_unknown(void **state)
 
     FAKE_SCRIPT(f, IMDS_GIVES_TOKEN, IMDS_GIVES_IDS);
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct elastic_ip p = params(WEB, NULL);
-        struct err e = {0};
+        struct elastic_ip p = params(WEB, nullptr);
+        struct err e = {};
         FAKE_INSTANCE ctx;
 
-        fake_instance_init(f, &ctx, NULL);
+        fake_instance_init(f, &ctx, nullptr);
         FAKE_SCRIPT(f, cases[i].rule);
         assert_int_equal(ask(&ctx, &p, &e), OCF_UNKNOWN);
         assert_int_equal(e.code, cases[i].code);
@@ -426,12 +422,12 @@ static void
 read_without_what_imds_always_has_is_unknown(void **state)
 {
     struct fake *f = *state;
-    struct elastic_ip p = params(WEB, NULL);
-    struct err e = {0};
+    struct elastic_ip p = params(WEB, nullptr);
+    struct err e = {};
     FAKE_INSTANCE ctx;
 
-    fake_instance_init(f, &ctx, NULL);
-    p.interface = NULL;
+    fake_instance_init(f, &ctx, nullptr);
+    p.interface = nullptr;
     FAKE_SCRIPT(f, IMDS_GIVES_TOKEN, IMDS_LACKS("/latest/meta-data/mac"));
     assert_int_equal(ask(&ctx, &p, &e), OCF_UNKNOWN);
     assert_int_equal(e.code, -ERR_MALFORMED);
@@ -442,11 +438,11 @@ static void
 elastic_ip_primary_address_unknown_any_will_do(void **state)
 {
     struct fake *f = *state;
-    struct elastic_ip p = params(WEB, NULL);
-    struct err e = {0};
+    struct elastic_ip p = params(WEB, nullptr);
+    struct err e = {};
     FAKE_INSTANCE ctx;
 
-    fake_instance_init(f, &ctx, NULL);
+    fake_instance_init(f, &ctx, nullptr);
     FAKE_SCRIPT(f, IMDS_GIVES_TOKEN, IMDS_GIVES_IDS, IMDS_LACKS(V4S), IMDS_GIVES(LEAF, "10.0.1.11"),
                 LEADS_TO(WEB, FAKE_ENI, "10.0.1.11"), IMDS_LACKS(V4S),
                 LEADS_TO(WEB, FAKE_ENI, "10.0.1.11"), IMDS_GIVES(V4S, "10.0.1.10\n10.0.1.11"));
@@ -462,11 +458,11 @@ static void
 read_without_node_or_keys_is_unknown(void **state)
 {
     struct fake *f = *state;
-    struct elastic_ip p = params(WEB, NULL);
-    struct err e = {0};
+    struct elastic_ip p = params(WEB, nullptr);
+    struct err e = {};
     FAKE_INSTANCE ctx;
 
-    fake_instance_init(f, &ctx, NULL);
+    fake_instance_init(f, &ctx, nullptr);
     p.interface = "nope";
     assert_int_equal(ask(&ctx, &p, &e), OCF_UNKNOWN);
     assert_int_equal(e.code, -ERR_PARAM_LOCAL);
@@ -499,5 +495,5 @@ main(void)
         FAKE_TEST(read_without_node_or_keys_is_unknown),
     };
 
-    return cmocka_run_group_tests_name("association", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("association", tests, nullptr, nullptr);
 }

@@ -2,7 +2,7 @@
 /* Run the fence agent as a test case describes it, and check what it has done. */
 #include "fence_case.h"
 
-#define ACTION_MS 120000
+constexpr int ACTION_MS = 120000;
 
 static char changes[16384];
 
@@ -24,8 +24,8 @@ add_script(struct fake *f, const struct fence_case *c)
 {
     size_t n = 0;
 
-    while (n < ARRAY_LEN(c->script) &&
-           (c->script[n].status != 0 || c->script[n].body != NULL || c->script[n].url != NULL)) {
+    while (n < ARRAY_LEN(c->script) && (c->script[n].status != 0 || c->script[n].body != nullptr ||
+                                        c->script[n].url != nullptr)) {
         n++;
     }
     fake_script(f, c->script, n);
@@ -44,7 +44,7 @@ run(struct fake *f, const struct fence_case *c, char *ret_messages, size_t size)
         .deadline = fake_deadline(f, ACTION_MS),
         .nodes = {.items = nodes, .n = c->nodes.n, .is_complete = c->nodes.is_complete}};
     struct fake_instance_stderr capture;
-    struct err e = {0};
+    struct err e = {};
     int code = 0;
 
     for (size_t i = 0; i < c->nodes.n; i++) {
@@ -52,7 +52,7 @@ run(struct fake *f, const struct fence_case *c, char *ret_messages, size_t size)
     }
     assert_int_equal(setenv("CHANGES", fake_path(f, "changes"), 1), 0);
     assert_int_equal(setenv("PCMK_service", c->by_pacemaker ? "pacemaker-fenced" : "", 1), 0);
-    assert_int_equal(fence_options_read(1, NULL, input, &o, &e), 0);
+    assert_int_equal(fence_options_read(1, nullptr, input, &o, &e), 0);
     o.aws.client.metadata_url = FAKE_IMDS;
     fence.cache = f->cache;
     fence.request = fence.deadline;
@@ -84,18 +84,18 @@ fence_case_run(struct fake *f, const struct fence_case *c)
     if (code != c->code) {
         fail_msg("exit code %d instead of %d: %s", code, c->code, messages);
     }
-    for (size_t i = 0; i < ARRAY_LEN(c->says) && c->says[i] != NULL; i++) {
-        if (strstr(messages, c->says[i]) == NULL) {
+    for (size_t i = 0; i < ARRAY_LEN(c->says) && c->says[i] != nullptr; i++) {
+        if (strstr(messages, c->says[i]) == nullptr) {
             fail_msg("no \"%s\" in: %s", c->says[i], messages);
         }
     }
-    if (c->never_says != NULL && strstr(messages, c->never_says) != NULL) {
+    if (c->never_says != nullptr && strstr(messages, c->never_says) != nullptr) {
         fail_msg("\"%s\" in: %s", c->never_says, messages);
     }
-    if (c->sends != NULL) {
+    if (c->sends != nullptr) {
         assert_int_equal(fake_count(f, c->sends), c->n_sent);
     }
-    if (c->changes != NULL) {
+    if (c->changes != nullptr) {
         assert_string_equal(changes, c->changes);
     }
     return messages;
@@ -105,7 +105,7 @@ void
 fence_cases_run(const struct fence_case *cases, size_t n)
 {
     for (size_t i = 0; i < n; i++) {
-        void *fixture = NULL;
+        void *fixture = nullptr;
 
         print_message("  %s\n", cases[i].name);
         assert_int_equal(fake_setup(&fixture), 0);

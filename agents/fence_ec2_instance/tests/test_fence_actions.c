@@ -7,7 +7,7 @@
 #define NOT_THERE  TARGET " does not exist in region " FAKE_REGION
 
 static void
-off_ends_only_when_ec2_says_stopped(void **state)
+off_ends_only_when_ec2_says_stopped(void **)
 {
     static const struct fence_case cases[] = {
         {"a slow stop", DO("off"),
@@ -103,13 +103,12 @@ off_ends_only_when_ec2_says_stopped(void **state)
          .says = {"refuses to skip the shutdown"}, .sends = "SkipOsShutdown", .n_sent = 1},
     };
 
-    (void)state;
     fence_cases_run(cases, ARRAY_LEN(cases));
 }
 
 /* A script without a rule for StopInstances fails the test at a stop. */
 static void
-off_stops_nobody_unless_the_own_instance_runs(void **state)
+off_stops_nobody_unless_the_own_instance_runs(void **)
 {
     static const struct fence_case cases[] = {
         {"stopping", DO("off"), .script = {OWN_ID, {IS(OWN, "stopping")}}, FAILED,
@@ -133,7 +132,6 @@ off_stops_nobody_unless_the_own_instance_runs(void **state)
          .script = {{STOPS(TARGET)}, HAS_STOPPED(TARGET)}},
     };
 
-    (void)state;
     fence_cases_run(cases, ARRAY_LEN(cases));
 }
 
@@ -147,8 +145,8 @@ off_waits_until_the_own_instance_runs(void **state)
                 {IS(TARGET, "running"), .times = 10}, {STOPS(TARGET)}, HAS_STOPPED(TARGET));
     (void)fence_case_run(
         f, &(struct fence_case){.options = DO("off"), .says = {"own instance is pending"}});
-    for (size_t i = 0; strstr(f->requests[i].body, "StopInstances") == NULL; i++) {
-        checks += strstr(f->requests[i].body, OWN) != NULL ? 1 : 0;
+    for (size_t i = 0; strstr(f->requests[i].body, "StopInstances") == nullptr; i++) {
+        checks += strstr(f->requests[i].body, OWN) != nullptr ? 1 : 0;
     }
     assert_int_equal(checks, 3);
 }
@@ -178,7 +176,7 @@ fault_of(const struct fake_rule *fault, const char *action, const char *id, unsi
 
 /* Success needs an answer of EC2, however long there is none. */
 static void
-off_outlasts_each_fault_that_ends(void **state)
+off_outlasts_each_fault_that_ends(void **)
 {
     static const struct fake_rule faults[] = {
         {.status = 503, .answer = FAKE_EC2_ERROR("RequestLimitExceeded", "throttled")},
@@ -191,7 +189,6 @@ off_outlasts_each_fault_that_ends(void **state)
         {.takes_ms = 3600000},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(faults); i++) {
         const struct fence_case cases[] = {
             {"a fault that ends", DO("off"),
@@ -203,8 +200,8 @@ off_outlasts_each_fault_that_ends(void **state)
                         {IS(TARGET, "running"), .times = 20},
                         {IS(TARGET, "stopped"), ALWAYS}}},
             {"a fault that lasts", DO("off") THERE,
-             .script = {OWN_KEEPS_RUNNING, fault_of(&faults[i], NULL, TARGET, FAKE_ALWAYS)}, FAILED,
-             .says = {"still trying: ", "pcs stonith confirm n2"}},
+             .script = {OWN_KEEPS_RUNNING, fault_of(&faults[i], nullptr, TARGET, FAKE_ALWAYS)},
+             FAILED, .says = {"still trying: ", "pcs stonith confirm n2"}},
         };
 
         fence_cases_run(cases, ARRAY_LEN(cases));
@@ -271,9 +268,9 @@ reboot_succeeds_with_the_stop(void **state)
 
 /* A script without a rule for StartInstances fails the test at a start. */
 static void
-hibernated_instance_is_never_started(void **state)
+hibernated_instance_is_never_started(void **)
 {
-#define STAYS_OFF .by_pacemaker = true, .says = { "is hibernated and stays off" }
+#define STAYS_OFF .by_pacemaker = true, .says = {"is hibernated and stays off"}
     static const struct fence_case cases[] = {
         {"by the user", DO("reboot"), STAYS_OFF,
          .script = {OWN_RUNS,
@@ -298,14 +295,13 @@ hibernated_instance_is_never_started(void **state)
                     {STARTS}}},
     };
 
-    (void)state;
     fence_cases_run(cases, 1);
     assert_non_null(strstr(fence_case_changes(), "--name=restart-n2 --update=n2 is hibernated"));
     fence_cases_run(cases, ARRAY_LEN(cases));
 }
 
 static void
-on_ends_when_ec2_says_running(void **state)
+on_ends_when_ec2_says_running(void **)
 {
     static const struct fence_case cases[] = {
         {"a stop has to end first", DO("on"),
@@ -323,12 +319,11 @@ on_ends_when_ec2_says_running(void **state)
         {"an unknown instance", DO("on"), .script = {{NOBODY}}, FAILED, .says = {NOT_THERE}},
     };
 
-    (void)state;
     fence_cases_run(cases, ARRAY_LEN(cases));
 }
 
 static void
-status_is_off_only_when_the_instance_cannot_run(void **state)
+status_is_off_only_when_the_instance_cannot_run(void **)
 {
     static const struct fence_case cases[] = {
         {"pending", DO("status"), .script = {{IS(TARGET, "pending")}}},
@@ -345,12 +340,11 @@ status_is_off_only_when_the_instance_cannot_run(void **state)
          .never_says = "\n"},
     };
 
-    (void)state;
     fence_cases_run(cases, ARRAY_LEN(cases));
 }
 
 static void
-monitor_and_list_ask_ec2(void **state)
+monitor_and_list_ask_ec2(void **)
 {
     static const struct fence_case cases[] = {
         {"the other region is checked", "action=monitor\n" THERE,
@@ -375,7 +369,6 @@ monitor_and_list_ask_ec2(void **state)
          .sends = "Filter", .n_sent = 0},
     };
 
-    (void)state;
     fence_cases_run(cases, ARRAY_LEN(cases));
 }
 

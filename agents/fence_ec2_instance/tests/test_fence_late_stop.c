@@ -10,10 +10,7 @@
     {                                                                                              \
         IS(TARGET, "stopping"), ALWAYS                                                             \
     }
-#define STOP_IS_LOST                                                                               \
-    {                                                                                              \
-        .body = "Action=StopInstances", .takes_ms = HOUR_MS, ALWAYS                                \
-    }
+#define STOP_IS_LOST {.body = "Action=StopInstances", .takes_ms = HOUR_MS, ALWAYS}
 
 /* A test begins at the time 1795262400. */
 #define ID(action, time) "fence_ec2_instance." action "." TARGET "." time
@@ -47,7 +44,7 @@ set_cluster(const char *constraints, const char *n2)
 }
 
 static void
-agent_hands_over_without_a_ban_if_ec2_has_no_stop_to_make(void **state)
+agent_hands_over_without_a_ban_if_ec2_has_no_stop_to_make(void **)
 {
     static const struct fence_case cases[] = {
         {"IAM denies the stop", ACT("reboot"), HANDS_OVER,
@@ -63,13 +60,12 @@ agent_hands_over_without_a_ban_if_ec2_has_no_stop_to_make(void **state)
          .changes = ""},
     };
 
-    (void)state;
     set_cluster("", DOWN);
     fence_cases_run(cases, ARRAY_LEN(cases));
 }
 
 static void
-services_are_banned_from_a_node_that_ec2_may_still_stop(void **state)
+services_are_banned_from_a_node_that_ec2_may_still_stop(void **)
 {
     static const struct fence_case cases[] = {
         {"accepted", ACT("reboot"), HANDS_OVER, .script = {SLOW_STOP},
@@ -82,7 +78,6 @@ services_are_banned_from_a_node_that_ec2_may_still_stop(void **state)
                     {IS(TARGET, "stopping"), ALWAYS}}},
     };
 
-    (void)state;
     set_cluster(BAN(REBOOTING) "<rsc_location id='own' node='n2'/>"
                                "<rsc_location id='fence_ec2_instance.off.i-1.1' node='n1'/>",
                 DOWN);
@@ -111,13 +106,12 @@ agent_waits_as_long_as_the_option_says(void **state)
 }
 
 static void
-quick_stop_only_deletes_an_earlier_ban(void **state)
+quick_stop_only_deletes_an_earlier_ban(void **)
 {
     struct fence_case quick = {
         "quick", ACT("reboot"),
         .script = {OWN_RUNS, {STOPS(TARGET)}, {IS(TARGET, "stopped")}, {STARTS}}, .changes = ""};
 
-    (void)state;
     set_cluster("", DOWN);
     fence_cases_run(&quick, 1);
     set_cluster(BAN(REBOOTING), DOWN);
@@ -126,7 +120,7 @@ quick_stop_only_deletes_an_earlier_ban(void **state)
 }
 
 static void
-monitor_outlasts_an_outage_of_ec2_only_with_another_level(void **state)
+monitor_outlasts_an_outage_of_ec2_only_with_another_level(void **)
 {
 #define SILENT                                                                                     \
     .script = { OWN_ID, {.body = "Action=DescribeInstances", .takes_ms = HOUR_MS, ALWAYS} }
@@ -137,7 +131,6 @@ monitor_outlasts_an_outage_of_ec2_only_with_another_level(void **state)
         {"by hand", DO("monitor") "next_level_after=10\n", SILENT, FAILED},
     };
 
-    (void)state;
     set_cluster("", DOWN);
     fence_cases_run(cases, ARRAY_LEN(cases));
 }
@@ -147,7 +140,7 @@ monitor_outlasts_an_outage_of_ec2_only_with_another_level(void **state)
     .script = {{SHOWS("i-00000000", "")}, __VA_ARGS__}
 
 static void
-monitor_lifts_a_ban_only_when_the_stop_has_ended(void **state)
+monitor_lifts_a_ban_only_when_the_stop_has_ended(void **)
 {
     static struct cluster_node replaced = {.name = "n2", .instance = OWN};
     static const struct {
@@ -193,7 +186,6 @@ monitor_lifts_a_ban_only_when_the_stop_has_ended(void **state)
          {"the start is denied", MONITOR({IS(TARGET, "stopped")}, {DENIES("StartInstances")})}},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         set_cluster(cases[i].constraints, cases[i].n2);
         fence_cases_run(&cases[i].run, 1);
@@ -222,7 +214,7 @@ monitor_ignores_constraints_with_other_ids(void **state)
                {STARTS, ALWAYS}}
 
 static void
-background_process_starts_the_instance_after_a_reboot(void **state)
+background_process_starts_the_instance_after_a_reboot(void **)
 {
     static const struct fence_case cases[] = {
         {"reboot", .options = DO("reboot") "next_level_after=10\n", HANDS_OVER, ENDS_LATE,
@@ -230,7 +222,6 @@ background_process_starts_the_instance_after_a_reboot(void **state)
         {"off", .options = DO("off") "next_level_after=10\n", HANDS_OVER, ENDS_LATE, STARTED(0)},
     };
 
-    (void)state;
     fence_cases_run(cases, ARRAY_LEN(cases));
 }
 

@@ -21,7 +21,7 @@
 
 /* The cluster goes on only when the agent has ended. */
 static void
-off_ends_when_an_operator_has_just_confirmed(void **state)
+off_ends_when_an_operator_has_just_confirmed(void **)
 {
     static const struct {
         const char *stonith_admin;
@@ -52,7 +52,6 @@ off_ends_when_an_operator_has_just_confirmed(void **state)
         .script = {
             OWN_RUNS, {STOPS(TARGET)}, {IS(TARGET, "stopping"), .times = 11}, HAS_STOPPED(TARGET)}};
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(histories); i++) {
         fake_program("stonith_admin", histories[i].stonith_admin);
         fence_cases_run(histories[i].counts ? &ends : &goes_on, 1);
@@ -67,7 +66,7 @@ off_ends_when_an_operator_has_just_confirmed(void **state)
 
 /* Each change of a node attribute makes Pacemaker plan again, which costs clients a second. */
 static void
-off_asks_for_a_confirmation_only_if_it_is_needed(void **state)
+off_asks_for_a_confirmation_only_if_it_is_needed(void **)
 {
     static const struct fence_case cases[] = {
         {"the instance just takes its time", OFF,
@@ -87,7 +86,6 @@ off_asks_for_a_confirmation_only_if_it_is_needed(void **state)
          FAILED, .says = {"still trying"}},
     };
 
-    (void)state;
     fence_cases_run(cases, ARRAY_LEN(cases));
     assert_non_null(strstr(fence_case_changes(), "\n" REQUEST)); /* not only at the end */
 }
@@ -117,7 +115,7 @@ off_asks_also_after_several_short_attempts(void **state)
     for (int i = 0; i < 3; i++) {
         f->cancel_sleep = f->n_sleeps + 48;
         (void)fence_case_run(f, &(struct fence_case){OFF, FAILED, .says = {"ended by a signal"}});
-        assert_int_equal(strstr(fence_case_changes(), REQUEST) != NULL, i == 2);
+        assert_int_equal(strstr(fence_case_changes(), REQUEST) != nullptr, i == 2);
     }
 }
 
@@ -162,7 +160,7 @@ off_that_ec2_refuses_for_good_is_repeated_slowly(void **state)
 #define DELETED(name) "--node=n2\n--name=" name "\n--delete\n"
 
 static void
-attributes_are_deleted_when_their_cause_has_ended(void **state)
+attributes_are_deleted_when_their_cause_has_ended(void **)
 {
     static const struct {
         const char *n1;
@@ -176,7 +174,6 @@ attributes_are_deleted_when_their_cause_has_ended(void **state)
         {STATE("n1", UP_3, ""), QUERY DELETED("fencing-n1") DELETED("restart-n1")},
     };
 
-    (void)state;
     fake_program("attrd_updater", "exit 0");
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         char script[2048];
@@ -187,7 +184,7 @@ attributes_are_deleted_when_their_cause_has_ended(void **state)
                                  PAIR("fencing-problem")));
         fake_program("cibadmin", script);
         (void)fake_program_arguments();
-        operator_tidy(deadline_in(&clock_system, NULL, 30000, -1));
+        operator_tidy(deadline_in(&clock_system, nullptr, 30000, -1));
         assert_string_equal(fake_program_arguments(), cases[i].arguments);
     }
 }

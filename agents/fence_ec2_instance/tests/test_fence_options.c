@@ -11,7 +11,7 @@ static int
 parse(struct fake *f, const char *text, struct fence_options *ret, struct err *e)
 {
     char program[] = "fence_ec2_instance";
-    char *argv[] = {program, NULL};
+    char *argv[] = {program, nullptr};
     OCF_CLOSE int fd = open(fake_file(f, "stdin", text), O_RDONLY | O_CLOEXEC);
 
     assert_true(fd >= 0);
@@ -24,7 +24,7 @@ options_from_standard_input(void **state)
 {
     struct fake *f = *state;
     struct fence_options o;
-    struct err e = {0};
+    struct err e = {};
 
     assert_int_equal(parse(f,
                            "# a comment=1\n"
@@ -64,7 +64,7 @@ options_from_standard_input(void **state)
 
 /* A device with the options of fence_aws needs no change. */
 static void
-options_of_fence_aws_are_known(void **state)
+options_of_fence_aws_are_known(void **)
 {
     static const char *const names[] = {
         "action",           "plug",          "port",
@@ -78,14 +78,13 @@ options_of_fence_aws_are_known(void **state)
         "disable_timeout",  "retry_on",      "stonith_status_sleep"};
     OCF_BUF struct buf metadata = BUF_INIT(262144);
 
-    (void)state;
     fence_metadata_xml(&metadata);
     assert_false(metadata.overflowed);
     for (size_t i = 0; i < ARRAY_LEN(names); i++) {
         char element[64];
 
         (void)snprintf(element, sizeof(element), "<parameter name=\"%s\"", names[i]);
-        if (strstr(buf_str(&metadata), element) == NULL) {
+        if (strstr(buf_str(&metadata), element) == nullptr) {
             fail_msg("the metadata lacks %s", names[i]);
         }
     }
@@ -93,14 +92,13 @@ options_of_fence_aws_are_known(void **state)
 
 /* Each option has its texts in both languages. */
 static void
-options_have_texts(void **state)
+options_have_texts(void **)
 {
     const struct fence_option *all = fence_option_table();
     size_t n = 0;
 
-    (void)state;
-    for (; all[n].param.name != NULL; n++) {
-        if (all[n].param.longdesc.en == NULL || all[n].param.longdesc.ja == NULL) {
+    for (; all[n].param.name != nullptr; n++) {
+        if (all[n].param.longdesc.en == nullptr || all[n].param.longdesc.ja == nullptr) {
             fail_msg("%s has no text", all[n].param.name);
         }
     }
@@ -112,7 +110,7 @@ options_have_defaults(void **state)
 {
     struct fake *f = *state;
     struct fence_options o;
-    struct err e = {0};
+    struct err e = {};
 
     assert_int_equal(parse(f, "port=" ID "\nregion=\n", &o, &e), 0);
     assert_int_equal(o.action, FENCE_REBOOT);
@@ -131,7 +129,7 @@ plug_may_be_the_name_of_the_node(void **state)
 {
     struct fake *f = *state;
     struct fence_options o;
-    struct err e = {0};
+    struct err e = {};
 
     assert_int_equal(parse(f, "action=validate-all\nplug=n1\nnodename=n1", &o, &e), 0);
     fence_options_done(&o);
@@ -169,10 +167,10 @@ wrong_options_are_refused_with_what_is_allowed(void **state)
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct fence_options o;
-        struct err e = {0};
+        struct err e = {};
 
         assert_int_equal(parse(f, cases[i].text, &o, &e), -ERR_PARAM);
-        if (strstr(e.text, cases[i].error) == NULL) {
+        if (strstr(e.text, cases[i].error) == nullptr) {
             fail_msg("no \"%s\" in: %s", cases[i].error, e.text);
         }
         fence_options_done(&o);
@@ -185,9 +183,9 @@ wrong_options_show_no_secret(void **state)
     struct fake *f = *state;
     char program[] = "fence_ec2_instance";
     char misspelt[] = "--secret-kye=" FAKE_SECRET;
-    char *argv[] = {program, misspelt, NULL};
+    char *argv[] = {program, misspelt, nullptr};
     struct fence_options o;
-    struct err e = {0};
+    struct err e = {};
 
     assert_int_equal(parse(f, OFF "access_key=AKID\nsecret_key=" FAKE_SECRET "\001", &o, &e),
                      -ERR_PARAM);
@@ -200,7 +198,7 @@ wrong_options_show_no_secret(void **state)
 }
 
 static void
-options_from_the_command_line(void **state)
+options_from_the_command_line(void **)
 {
     char program[] = "fence_ec2_instance";
     char words[][32] = {"-o",        "off",
@@ -211,9 +209,8 @@ options_from_the_command_line(void **state)
                         "30",        "--skip-os-shutdown=0"};
     char *argv[ARRAY_LEN(words) + 2] = {program};
     struct fence_options o;
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(words); i++) {
         argv[i + 1] = words[i];
     }
@@ -230,17 +227,16 @@ options_from_the_command_line(void **state)
 }
 
 static void
-superfluous_arguments_are_refused(void **state)
+superfluous_arguments_are_refused(void **)
 {
     char program[] = "fence_ec2_instance";
     char extra[] = "off";
     char option[] = "-n";
-    char *one[] = {program, extra, NULL};
-    char *other[] = {program, option, NULL};
+    char *one[] = {program, extra, nullptr};
+    char *other[] = {program, option, nullptr};
     struct fence_options o;
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     assert_int_equal(fence_options_read(2, one, -1, &o, &e), -ERR_PARAM);
     fence_options_done(&o);
     assert_int_equal(fence_options_read(2, other, -1, &o, &e), -ERR_PARAM);
@@ -257,9 +253,9 @@ power_timeout_counts_unless_pacemaker_has_the_limit(void **state)
         const char *text;
         bool has_timeout;
     } cases[] = {
-        {NULL, OFF, true},
-        {NULL, OFF "disable_timeout=1", false},
-        {NULL, OFF "power_timeout=0", false},
+        {nullptr, OFF, true},
+        {nullptr, OFF "disable_timeout=1", false},
+        {nullptr, OFF "power_timeout=0", false},
         {"pacemaker-fenced", OFF, false},
         {"pacemaker-fenced", OFF "power_timeout=60", false},
         {"pacemaker-fenced", OFF "disable_timeout=false", true},
@@ -269,10 +265,10 @@ power_timeout_counts_unless_pacemaker_has_the_limit(void **state)
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct fence_options o;
-        struct err e = {0};
+        struct err e = {};
 
-        assert_int_equal(cases[i].service == NULL ? unsetenv("PCMK_service")
-                                                  : setenv("PCMK_service", cases[i].service, 1),
+        assert_int_equal(cases[i].service == nullptr ? unsetenv("PCMK_service")
+                                                     : setenv("PCMK_service", cases[i].service, 1),
                          0);
         assert_int_equal(parse(f, cases[i].text, &o, &e), 0);
         assert_int_equal(o.has_timeout, cases[i].has_timeout);
@@ -285,7 +281,7 @@ static void
 options_plug_may_be_the_arn_of_an_instance(void **state)
 {
     struct fence_options o;
-    struct err e = {0};
+    struct err e = {};
 
     assert_int_equal(
         parse(*state, "action=off\nplug=arn:aws:ec2:us-east-1:123456789012:instance/" ID, &o, &e),
@@ -311,5 +307,5 @@ main(void)
         FAKE_TEST(options_plug_may_be_the_arn_of_an_instance),
     };
 
-    return cmocka_run_group_tests_name("fence_options", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("fence_options", tests, nullptr, nullptr);
 }

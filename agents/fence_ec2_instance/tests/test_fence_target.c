@@ -25,14 +25,9 @@
 #define BY_TAG     "Filter.1.Name=tag%3Anode&Filter.1.Value.1=n2&"
 
 /* The node n1 has this host's address, and n2 is another one. */
-#define IPV4(...)                                                                                  \
-    {                                                                                              \
-        .family = AF_INET, .ip.bytes = {__VA_ARGS__}, .prefix_len = 32                             \
-    }
+#define IPV4(...) {.family = AF_INET, .ip.bytes = {__VA_ARGS__}, .prefix_len = 32}
 #define N1_IN(vpc)                                                                                 \
-    {                                                                                              \
-        "n1", OWN, {IPV4(127, 0, 0, 1)}, 1, vpc, IPV4(127, 0, 0, 1), 1, true, FAKE_REGION          \
-    }
+    {"n1", OWN, {IPV4(127, 0, 0, 1)}, 1, vpc, IPV4(127, 0, 0, 1), 1, true, FAKE_REGION}
 #define NODE_N2(id)                                                                                \
     .name = "n2", .instance = id, .addresses = {IPV4(10, 0, 4, 10)}, .n_addresses = 1
 #define WAS_IN(vpc) .vpc_id = vpc, .recorded_address = IPV4(10, 0, 4, 10)
@@ -52,7 +47,7 @@ static struct cluster_node restored[] = {
     {"n1", OLD, {IPV4(127, 0, 0, 1)}, 1, FAKE_VPC, IPV4(10, 0, 2, 10), 1, true, FAKE_REGION},
     {NODE_N2(TARGET), WAS_IN(FAKE_VPC)}};
 static struct cluster_node tunnelled[] = {
-    {"n1", OWN, {IPV4(127, 0, 0, 1)}, 1, FAKE_VPC, {0}, 1, true, FAKE_REGION},
+    {"n1", OWN, {IPV4(127, 0, 0, 1)}, 1, FAKE_VPC, {}, 1, true, FAKE_REGION},
     {NODE_N2(OLD), .vpc_id = FAKE_VPC, .is_member = true}};
 static struct cluster_node remote[] = {N1_IN(FAKE_VPC), {.name = "n2"}};
 
@@ -65,7 +60,7 @@ static struct cluster_node remote[] = {N1_IN(FAKE_VPC), {.name = "n2"}};
 
 /* The scripts have all requests: usually one comes before the stop. */
 static void
-node_in_the_same_vpc_is_found_by_its_address(void **state)
+node_in_the_same_vpc_is_found_by_its_address(void **)
 {
 #define SEARCHES {SHOWS(OF_BOTH, STRANGER N1 N2)}, IS_STOPPED(TARGET)
 #define READS    .script = { OWN_ID, {SHOWS(BY_ID TARGET, N1 N2 STRANGER)}, IS_STOPPED(TARGET) }
@@ -89,12 +84,11 @@ node_in_the_same_vpc_is_found_by_its_address(void **state)
                     SEARCHES}},
     };
 
-    (void)state;
     fence_cases_run(cases, ARRAY_LEN(cases));
 }
 
 static void
-node_in_another_region_is_found_by_its_address(void **state)
+node_in_another_region_is_found_by_its_address(void **)
 {
 #define N2_THERE INSTANCE(TARGET, "running", HAS(OTHER_VPC, "10.0.4.10", "n2"))
 #define OWN_IS_READ                                                                                \
@@ -124,13 +118,12 @@ node_in_another_region_is_found_by_its_address(void **state)
                   " (terminated), the map names " OLD " (terminated)"}},
     };
 
-    (void)state;
     fence_cases_run(cases, ARRAY_LEN(cases));
 }
 
 /* A script without a rule for StopInstances fails the test at a stop. */
 static void
-no_other_instance_is_stopped(void **state)
+no_other_instance_is_stopped(void **)
 {
 #define NOT_N2 OWN " is the instance of this node, n1, and not of n2"
     static const struct fence_case cases[] = {
@@ -176,12 +169,11 @@ no_other_instance_is_stopped(void **state)
                     {IS(TARGET, "running")}}},
     };
 
-    (void)state;
     fence_cases_run(cases, ARRAY_LEN(cases));
 }
 
 static void
-copy_in_the_vpc_of_its_original_neither_fences_nor_records(void **state)
+copy_in_the_vpc_of_its_original_neither_fences_nor_records(void **)
 {
 #define SHOWS_ALL(old)                                                                             \
     SHOWS("Action=DescribeInstances", N1 N2 INSTANCE(OLD, old, HAS(FAKE_VPC, "10.0.2.10", "")))
@@ -196,14 +188,13 @@ copy_in_the_vpc_of_its_original_neither_fences_nor_records(void **state)
          .script = {OWN_ID, {SHOWS_ALL("stopped"), .times = 2}, IS_STOPPED(TARGET)}},
     };
 
-    (void)state;
     fence_cases_run(cases, ARRAY_LEN(cases));
 }
 
 #define WITHOUT_ADDRESS(id) INSTANCE(id, "running", HAS(FAKE_VPC, "10.0.9.9", ""))
 
 static void
-node_with_a_detached_interface_is_found_by_its_record(void **state)
+node_with_a_detached_interface_is_found_by_its_record(void **)
 {
 #define IS_DETACHED                                                                                \
     OWN_ID,                                                                                        \
@@ -219,13 +210,12 @@ node_with_a_detached_interface_is_found_by_its_record(void **state)
          .script = {IS_DETACHED, {SHOWS(OF_BOTH, N1 N2)}}, FAILED, .says = {"is uncertain"}},
     };
 
-    (void)state;
     fence_cases_run(cases, ARRAY_LEN(cases));
 }
 
 /* The node is OLD, and TARGET has got the address that the node has in the tunnel. */
 static void
-holder_of_a_tunnel_address_is_neither_stopped_nor_recorded(void **state)
+holder_of_a_tunnel_address_is_neither_stopped_nor_recorded(void **)
 {
 #define SHOWS_TUNNEL SHOWS("Action=DescribeInstances", WITHOUT_ADDRESS(OWN) WITHOUT_ADDRESS(OLD) N2)
     static const struct fence_case cases[] = {
@@ -243,19 +233,15 @@ holder_of_a_tunnel_address_is_neither_stopped_nor_recorded(void **state)
          FAILED, .says = {"run ocf-aws check on n2"}},
     };
 
-    (void)state;
     fence_cases_run(cases, ARRAY_LEN(cases));
 }
 
 static void
-recorded_instance_is_read_by_id_when_lists_fail(void **state)
+recorded_instance_is_read_by_id_when_lists_fail(void **)
 {
 #define PASSES(id) "DescribeInstances&Version=2016-11-15&InstanceId.1=" id
 #define LISTS_FAIL                                                                                 \
-    OWN_ID,                                                                                        \
-    {                                                                                              \
-        FAILS("DescribeInstances&Version=2016-11-15&Filter", 503, "Unavailable"), ALWAYS           \
-    }
+    OWN_ID, {FAILS("DescribeInstances&Version=2016-11-15&Filter", 503, "Unavailable"), ALWAYS}
 #define BRIEFLY OFF("n2") "power_timeout=20"
     static const struct fence_case cases[] = {
         {"errors", OFF("n2"), IN(recorded),
@@ -282,7 +268,6 @@ recorded_instance_is_read_by_id_when_lists_fail(void **state)
          .says = {"Unavailable"}},
     };
 
-    (void)state;
     fence_cases_run(cases, ARRAY_LEN(cases));
 }
 
@@ -325,11 +310,15 @@ search_has_a_time_limit_for_each_page(void **state)
 
 /* One request for each monitor, and a change of the configuration only for a new instance. */
 static void
-monitor_records_members_and_shows_stops_that_nobody_wanted(void **state)
+monitor_records_members_and_shows_stops_that_nobody_wanted(void **)
 {
 #define SEES(instances) "action=monitor", .script = { OWN_ID, {SHOWS(BY_ID OWN, N1 instances)} }
 #define FINDS(instances)                                                                           \
-    "action=monitor", .script = {OWN_ID, {SHOWS(BY_ID OWN, N1)}, {SHOWS(BY_ADDRESS, N1 instances)}}
+    "action=monitor", .script = {                                                                  \
+        OWN_ID,                                                                                    \
+        {SHOWS(BY_ID OWN, N1)},                                                                    \
+        {SHOWS(BY_ADDRESS, N1 instances)}                                                          \
+    }
 #define SET(name, value) "--node=n2 --lifetime=forever --name=" name " --update=" value "\n"
 #define REGION           SET("ec2-region", FAKE_REGION)
 #define PLACE            SET("ec2-vpc", FAKE_VPC " 10.0.4.10")
@@ -363,18 +352,16 @@ monitor_records_members_and_shows_stops_that_nobody_wanted(void **state)
         {"hibernated", SEES(N2_IS("stopped", "Client.UserInitiatedHibernate")), IN(recorded)},
     };
 
-    (void)state;
     fence_cases_run(cases, ARRAY_LEN(cases));
     assert_non_null(strstr(fence_case_changes(), "--name=restart-n2 --update=n2 is hibernated"));
 }
 
 /* Corosync has not noticed yet that the node is terminated, and a stranger has its address. */
 static void
-monitor_records_no_member_that_does_not_answer(void **state)
+monitor_records_no_member_that_does_not_answer(void **)
 {
     static const struct fence_case dead = {"dead", FINDS(N2), IN(replaced), .changes = ""};
 
-    (void)state;
     fake_program("crmadmin", "exit 124");
     fence_cases_run(&dead, 1);
     fake_program("crmadmin", "exit 0");
@@ -382,7 +369,7 @@ monitor_records_no_member_that_does_not_answer(void **state)
 
 /* Pacemaker asks in the emergency, too, and EC2 may not answer then: the scripts are empty. */
 static void
-pacemaker_learns_without_ec2_which_nodes_can_be_fenced(void **state)
+pacemaker_learns_without_ec2_which_nodes_can_be_fenced(void **)
 {
 #define STATUS(node) "action=status\nnodename=" node "\nplug=" node "\n"
     static const struct fence_case cases[] = {
@@ -394,7 +381,6 @@ pacemaker_learns_without_ec2_which_nodes_can_be_fenced(void **state)
         {"all nodes", "action=list", IN(unknown)},
     };
 
-    (void)state;
     fence_cases_run(cases, ARRAY_LEN(cases));
 }
 

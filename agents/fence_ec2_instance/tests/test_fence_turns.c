@@ -2,10 +2,10 @@
 /* Test when a node of a split cluster may send a stop. */
 #include "fence_case.h"
 
-#define STEP_MS 250
-#define SPAN_MS 120000
-#define N_STEPS (SPAN_MS / STEP_MS)
-#define GAP_MS  5000
+constexpr int STEP_MS = 250;
+constexpr int SPAN_MS = 120000;
+constexpr int N_STEPS = SPAN_MS / STEP_MS;
+constexpr int GAP_MS = 5000;
 
 #define PAIR(name, value) "<nvpair name='" name "' value='" value "'/>"
 

@@ -62,14 +62,14 @@ ask(const struct cluster *c, bool *ret_has_left, char ret_name[EVACUATION_NAME_M
         "%s</configuration><status>" OPERATION("1", "start", "0")
             OPERATION("2", "monitor", "7") "</status></cib>\nEND";
     char script[8192];
-    struct err e = {0};
+    struct err e = {};
     int rc = 0;
 
     (void)snprintf(script, sizeof(script), form, c->strategy, c->standby, c->constraints, c->first,
                    c->second);
     fake_program("cibadmin", script);
     fake_program("crm_node", "echo n1");
-    rc = evacuation_simulate("red", deadline_in(&clock_system, NULL, 20000, -1), ret_has_left,
+    rc = evacuation_simulate("red", deadline_in(&clock_system, nullptr, 20000, -1), ret_has_left,
                              ret_name, &e);
     if (rc < 0) {
         fail_msg("%s: %s", c->name, e.text);
@@ -78,7 +78,7 @@ ask(const struct cluster *c, bool *ret_has_left, char ret_name[EVACUATION_NAME_M
 }
 
 static void
-a_service_leaves_only_for_a_node_that_can_run_it(void **state)
+a_service_leaves_only_for_a_node_that_can_run_it(void **)
 {
     static const char red[] = "migrate-on-red";
     static const char never[] =
@@ -112,7 +112,6 @@ a_service_leaves_only_for_a_node_that_can_run_it(void **state)
         {"yellow does not count", red, RED, PAIR("#aws-health", "yellow"), "off", NONE, 1, false},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         char name[EVACUATION_NAME_MAX] = "";
         bool has_left = false;
@@ -125,22 +124,21 @@ a_service_leaves_only_for_a_node_that_can_run_it(void **state)
 }
 
 static void
-nothing_is_decided_before_the_cluster_knows_the_event(void **state)
+nothing_is_decided_before_the_cluster_knows_the_event(void **)
 {
     char name[EVACUATION_NAME_MAX] = "";
     bool has_left = false;
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     fake_program("crm_node", "echo n1");
     fake_program("cibadmin", ONLY_EVENT_OF("n2"));
-    assert_int_equal(
-        evacuation_simulate("red", deadline_in(&clock_system, NULL, 500, -1), &has_left, name, &e),
-        -ERR_TIMEOUT);
+    assert_int_equal(evacuation_simulate("red", deadline_in(&clock_system, nullptr, 500, -1),
+                                         &has_left, name, &e),
+                     -ERR_TIMEOUT);
     fake_program("cibadmin", "exit 102");
-    assert_int_equal(
-        evacuation_simulate("red", deadline_in(&clock_system, NULL, 5000, -1), &has_left, name, &e),
-        -ERR_SYSTEM);
+    assert_int_equal(evacuation_simulate("red", deadline_in(&clock_system, nullptr, 5000, -1),
+                                         &has_left, name, &e),
+                     -ERR_SYSTEM);
     assert_string_equal(e.text, "cibadmin finds no cluster (exit code 102)");
 }
 
@@ -148,7 +146,7 @@ nothing_is_decided_before_the_cluster_knows_the_event(void **state)
 
 /* This test replaces the scheduler, so it runs last. */
 static void
-clones_count_by_role_and_fence_devices_do_not_count(void **state)
+clones_count_by_role_and_fence_devices_do_not_count(void **)
 {
     static const struct {
         const char *without;
@@ -163,7 +161,6 @@ clones_count_by_role_and_fence_devices_do_not_count(void **state)
         {"", RUNS("fence", "resource_agent='stonith:fence_aws'"), ""},
     };
 
-    (void)state;
     fake_program("crm_node", "echo n1");
     fake_program("cibadmin", ONLY_EVENT_OF("n1"));
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
@@ -176,8 +173,8 @@ clones_count_by_role_and_fence_devices_do_not_count(void **state)
                        "</resources></revised_cluster_status></pacemaker-result>\"",
                        cases[i].without, cases[i].with);
         fake_program("crm_simulate", script);
-        assert_int_equal(evacuation_simulate("red", deadline_in(&clock_system, NULL, 20000, -1),
-                                             &(bool){false}, name, &(struct err){0}),
+        assert_int_equal(evacuation_simulate("red", deadline_in(&clock_system, nullptr, 20000, -1),
+                                             &(bool){false}, name, &(struct err){}),
                          cases[i].lost[0] == '\0');
         assert_string_equal(name, cases[i].lost);
     }

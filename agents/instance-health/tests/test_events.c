@@ -4,7 +4,7 @@
 #include "../events.h"
 
 #define ALL        (1U << EVENT_KINDS) - 1
-#define MINUTES(n) ((n)*60ULL * MS_PER_S)
+#define MINUTES(n) ((n) * 60ULL * MS_PER_S)
 
 #define MAINTENANCE(time, state)                                                                   \
     "[{\"NotBefore\": \"" time "\", \"Code\": \"system-reboot\", \"State\": \"" state "\"}]"
@@ -27,7 +27,8 @@ read_events(struct fake *f, const char *const values[EVENT_KINDS], unsigned kind
     for (size_t i = 0; i < EVENT_KINDS; i++) {
         if ((kinds & 1U << i) != 0) {
             FAKE_SCRIPT(
-                f, {.url = paths[i], .status = values[i] == NULL ? 404 : 200, .answer = values[i]});
+                f,
+                {.url = paths[i], .status = values[i] == nullptr ? 404 : 200, .answer = values[i]});
         }
     }
     rc = events_read(&node, kinds, MINUTES(5), fake_deadline(f, 5000), ret, e);
@@ -45,39 +46,39 @@ events_read_finds_the_most_urgent_event(void **state)
         enum event_urgency urgency;
         const char *text;
     } cases[] = {
-        {"no event", {NULL, "[]", "InService", NULL}, EVENT_NONE, ""},
+        {"no event", {nullptr, "[]", "InService", nullptr}, EVENT_NONE, ""},
         {"spot interruption in two minutes",
          {"{\"action\": \"terminate\", \"time\": \"2026-11-21T12:02:00Z\"}", "[]"},
          EVENT_DUE,
          "spot terminate at 2026-11-21T12:02:00Z"},
         {"maintenance tomorrow",
-         {NULL, MAINTENANCE("22 Nov 2026 12:00:00 GMT", "active")},
+         {nullptr, MAINTENANCE("22 Nov 2026 12:00:00 GMT", "active")},
          EVENT_LATER,
          "maintenance system-reboot at 22 Nov 2026 12:00:00 GMT"},
         {"maintenance in five minutes",
-         {NULL, MAINTENANCE("21 Nov 2026 12:05:00 GMT", "active")},
+         {nullptr, MAINTENANCE("21 Nov 2026 12:05:00 GMT", "active")},
          EVENT_DUE,
          "maintenance system-reboot at 21 Nov 2026 12:05:00 GMT"},
         {"maintenance is over",
-         {NULL, MAINTENANCE("21 Nov 2026 11:00:00 GMT", "completed")},
+         {nullptr, MAINTENANCE("21 Nov 2026 11:00:00 GMT", "completed")},
          EVENT_NONE,
          ""},
         {"maintenance was cancelled",
-         {NULL, MAINTENANCE("21 Nov 2026 12:05:00 GMT", "canceled")},
+         {nullptr, MAINTENANCE("21 Nov 2026 12:05:00 GMT", "canceled")},
          EVENT_NONE,
          ""},
         {"unreadable time",
-         {NULL, MAINTENANCE("soon", "active")},
+         {nullptr, MAINTENANCE("soon", "active")},
          EVENT_DUE,
          "maintenance system-reboot at soon"},
-        {"Auto Scaling", {NULL, "[]", "Terminated"}, EVENT_DUE, "autoscaling Terminated"},
-        {"Auto Scaling keeps it running", {NULL, "[]", "Standby"}, EVENT_NONE, ""},
+        {"Auto Scaling", {nullptr, "[]", "Terminated"}, EVENT_DUE, "autoscaling Terminated"},
+        {"Auto Scaling keeps it running", {nullptr, "[]", "Standby"}, EVENT_NONE, ""},
         {"recommendation",
-         {NULL, "[]", NULL, "{\"noticeTime\": \"2026-11-21T11:59:00Z\"}"},
+         {nullptr, "[]", nullptr, "{\"noticeTime\": \"2026-11-21T11:59:00Z\"}"},
          EVENT_RECOMMENDED,
          "rebalance recommended"},
         {"recommendation and interruption",
-         {"{\"action\": \"stop\", \"time\": \"2026-11-21T12:02:00Z\"}", "[]", NULL, "{}"},
+         {"{\"action\": \"stop\", \"time\": \"2026-11-21T12:02:00Z\"}", "[]", nullptr, "{}"},
          EVENT_DUE,
          "spot stop at 2026-11-21T12:02:00Z"},
     };
@@ -85,8 +86,8 @@ events_read_finds_the_most_urgent_event(void **state)
 
     FAKE_SCRIPT(f, IMDS_GIVES_TOKEN);
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct event event = {0};
-        struct err e = {0};
+        struct event event = {};
+        struct err e = {};
 
         print_message("  %s\n", cases[i].name);
         assert_int_equal(read_events(f, cases[i].values, ALL, &event, &e), 0);
@@ -100,8 +101,8 @@ events_read_asks_only_for_the_kinds_that_count(void **state)
 {
     static const char *const values[EVENT_KINDS] = {[EVENT_REBALANCE] = "{}"};
     struct fake *f = *state;
-    struct event event = {0};
-    struct err e = {0};
+    struct event event = {};
+    struct err e = {};
 
     FAKE_SCRIPT(f, IMDS_GIVES_TOKEN);
     assert_int_equal(read_events(f, values, 1U << EVENT_SPOT, &event, &e), 0);
@@ -113,11 +114,11 @@ events_read_asks_only_for_the_kinds_that_count(void **state)
 static void
 events_read_reports_what_it_could_not_read(void **state)
 {
-    static const char *const broken[EVENT_KINDS] = {NULL, "<html>"};
-    static const char *const due[EVENT_KINDS] = {NULL, "<html>", "Terminated"};
+    static const char *const broken[EVENT_KINDS] = {nullptr, "<html>"};
+    static const char *const due[EVENT_KINDS] = {nullptr, "<html>", "Terminated"};
     struct fake *f = *state;
-    struct event event = {0};
-    struct err e = {0};
+    struct event event = {};
+    struct err e = {};
 
     FAKE_SCRIPT(f, IMDS_GIVES_TOKEN);
     assert_int_equal(read_events(f, broken, ALL, &event, &e), -ERR_MALFORMED);
@@ -129,12 +130,11 @@ events_read_reports_what_it_could_not_read(void **state)
 }
 
 static void
-events_parse_kinds_refuses_unknown_words(void **state)
+events_parse_kinds_refuses_unknown_words(void **)
 {
-    struct err e = {0};
+    struct err e = {};
     unsigned kinds = 0;
 
-    (void)state;
     assert_int_equal(events_parse_kinds("spot, rebalance", &kinds, &e), 0);
     assert_int_equal(kinds, 1U << EVENT_SPOT | 1U << EVENT_REBALANCE);
     assert_int_equal(events_parse_kinds("spot reboot", &kinds, &e), -ERR_PARAM);
@@ -152,5 +152,5 @@ main(void)
         cmocka_unit_test(events_parse_kinds_refuses_unknown_words),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -18,7 +18,7 @@
     "</lrm_resource></lrm_resources></lrm></node_state></status></cib>"
 
 static void
-only_a_lasting_failure_without_attributes_is_counted(void **state)
+only_a_lasting_failure_without_attributes_is_counted(void **)
 {
     static const struct {
         const char *name;
@@ -41,20 +41,19 @@ only_a_lasting_failure_without_attributes_is_counted(void **state)
          "1005", false, false},
     };
 
-    (void)state;
     fake_program("attrd_updater", "exit 0");
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        const struct deadline d = deadline_in(&clock_system, NULL, 60000, -1);
-        OCF_CIB struct cib c = {0};
+        const struct deadline d = deadline_in(&clock_system, nullptr, 60000, -1);
+        OCF_CIB struct cib c = {};
         char text[2048];
 
         print_message("  %s\n", cases[i].name);
         (void)snprintf(text, sizeof(text), CIB, cases[i].attribute, cases[i].call,
                        cases[i].succeeded, cases[i].code, cases[i].failed);
-        assert_int_equal(cib_parse(text, strlen(text), &c, &(struct err){0}), 0);
+        assert_int_equal(cib_parse(text, strlen(text), &c, &(struct err){}), 0);
         assert_true(missed_failures_count(&c, "n2", d));
         assert_int_equal(missed_failures_count(&c, "n1", d), !cases[i].is_postponed);
-        assert_int_equal(strstr(fake_program_arguments(), "fail-count-db#monitor_3000") != NULL,
+        assert_int_equal(strstr(fake_program_arguments(), "fail-count-db#monitor_3000") != nullptr,
                          cases[i].is_counted);
     }
 }

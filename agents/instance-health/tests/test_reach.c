@@ -48,10 +48,10 @@ history_shows_whether_this_node_is_active(void **state)
             cases[i].history);
         fake_program("cibadmin", script);
         fake_program("attrd_updater", "");
-        fake_instance_init(*state, &ctx, NULL);
-        ctx.deadline = deadline_in(&clock_system, NULL, 30000, -1); /* the programs are real */
+        fake_instance_init(*state, &ctx, nullptr);
+        ctx.deadline = deadline_in(&clock_system, nullptr, 30000, -1); /* the programs are real */
         reach_check(&ctx);
-        assert_int_equal(strstr(fake_program_arguments(), "--update=here") != NULL,
+        assert_int_equal(strstr(fake_program_arguments(), "--update=here") != nullptr,
                          cases[i].is_active);
         reach_forget(&ctx);
     }

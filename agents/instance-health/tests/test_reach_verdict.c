@@ -6,7 +6,7 @@
 
 #include <errno.h>
 
-#define INTERVAL_MS 10000
+constexpr int INTERVAL_MS = 10000;
 
 /*
  * Run one monitor on n2. The character says what happens:
@@ -27,7 +27,7 @@ monitor(struct reach *r, char what, uint64_t now_ms)
         .at_ms = now_ms, .is_local = what == 'h' || what == 'l', .is_active = what == 'h'};
 
     reach_set_active(r, active, now_ms);
-    r->active_address = (struct addr){0};
+    r->active_address = (struct addr){};
     assert_true(what == 'c' || what == 'x' || addr_parse("10.0.2.10", &r->active_address));
     s.address.methods = s.is_local ? 0 : PING_ICMP | PING_TCP;
     s.address.answered = what == 'i' ? PING_ICMP : what == 't' ? PING_TCP : 0;
@@ -38,7 +38,7 @@ monitor(struct reach *r, char what, uint64_t now_ms)
 }
 
 static void
-each_series_of_pings_has_its_verdicts(void **state)
+each_series_of_pings_has_its_verdicts(void **)
 {
     static const struct {
         const char *monitors;
@@ -70,20 +70,19 @@ each_series_of_pings_has_its_verdicts(void **state)
         {"ieeeeeee", "1111111?", "cannot open a socket"},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct reach r = {.resource = "vip"};
         char verdicts[32] = "";
-        struct err why = {0};
+        struct err why = {};
 
         assert_true(addr_parse("10.1.0.10", &r.address));
         for (size_t k = 0; cases[i].monitors[k] != '\0'; k++) {
             uint64_t now_ms = (k + 1) * INTERVAL_MS;
 
-            why = (struct err){0};
+            why = (struct err){};
             monitor(&r, cases[i].monitors[k], now_ms);
             verdicts[k] = "-h1?0"[reach_verdict(&r, now_ms, &why)];
-            assert_int_equal(why.advice[0] != '\0', strchr("?0", verdicts[k]) != NULL);
+            assert_int_equal(why.advice[0] != '\0', strchr("?0", verdicts[k]) != nullptr);
         }
         assert_string_equal(verdicts, cases[i].verdicts);
         assert_non_null(strstr(why.text, cases[i].reason));
@@ -95,5 +94,5 @@ main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(each_series_of_pings_has_its_verdicts)};
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

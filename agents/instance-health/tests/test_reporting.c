@@ -11,9 +11,9 @@
 static bool
 publishes(struct ocf_ctx *ctx, bool is_deep)
 {
-    ctx->deadline = deadline_in(&clock_system, NULL, 60000, -1);
-    (void)reporting_renew(ctx, is_deep, &(struct err){0});
-    return strstr(fake_program_arguments(), "aws-report") != NULL;
+    ctx->deadline = deadline_in(&clock_system, nullptr, 60000, -1);
+    (void)reporting_renew(ctx, is_deep, &(struct err){});
+    return strstr(fake_program_arguments(), "aws-report") != nullptr;
 }
 
 static void

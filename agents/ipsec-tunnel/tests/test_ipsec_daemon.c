@@ -38,7 +38,7 @@ static struct connection osaka = {.name = "osaka", .child = "net"};
 static struct deadline
 soon(void)
 {
-    return deadline_in(&clock_system, NULL, 10000, -1);
+    return deadline_in(&clock_system, nullptr, 10000, -1);
 }
 
 /* Make a program that prints a text, and ends with an exit code. */
@@ -67,7 +67,7 @@ write_libreswan(const char *status, const char *traffic)
 
 /* Each distribution has its own path for the daemon's socket, which its program knows. */
 static void
-connection_is_found_in_the_daemon_that_answers(void **state)
+connection_is_found_in_the_daemon_that_answers(void **)
 {
     const struct {
         const char *name;
@@ -88,19 +88,18 @@ connection_is_found_in_the_daemon_that_answers(void **state)
         {"Libreswan, several subnets", &ipsec_libreswan, STATUS_SUBNETS, "", "", 0, ""},
         {"Libreswan, unknown", &ipsec_libreswan, "000 \"osaka2\": a...b; unrouted", "", "",
          -ERR_PARAM_LOCAL, "connection=\"osaka\": Libreswan does not know it"},
-        {"no daemon", NULL, "", "", "", -ERR_CONFLICT, "no IPsec daemon answers"},
+        {"no daemon", nullptr, "", "", "", -ERR_CONFLICT, "no IPsec daemon answers"},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct connection c = {.name = "osaka"};
-        struct err e = {0};
+        struct err e = {};
 
         print_message("  %s\n", cases[i].name);
         (void)snprintf(c.child, sizeof(c.child), "%s", cases[i].wanted);
         write_program("swanctl", NO_STRONGSWAN, 111);
         write_program("ipsec", NO_LIBRESWAN, 33);
-        if (cases[i].daemon != NULL) {
+        if (cases[i].daemon != nullptr) {
             write_program(cases[i].daemon == &ipsec_strongswan ? "swanctl" : "ipsec", cases[i].text,
                           0);
         }
@@ -112,7 +111,7 @@ connection_is_found_in_the_daemon_that_answers(void **state)
 }
 
 static void
-strongswan_needs_the_sa_of_the_child(void **state)
+strongswan_needs_the_sa_of_the_child(void **)
 {
     const struct {
         const char *name;
@@ -131,9 +130,8 @@ strongswan_needs_the_sa_of_the_child(void **state)
         {"no daemon", NO_STRONGSWAN, 111, "swanctl: " REFUSED},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct err e = {0};
+        struct err e = {};
 
         print_message("  %s\n", cases[i].name);
         write_program("swanctl", cases[i].text, cases[i].exit_code);
@@ -144,25 +142,24 @@ strongswan_needs_the_sa_of_the_child(void **state)
 }
 
 static void
-strongswan_initiates_the_child(void **state)
+strongswan_initiates_the_child(void **)
 {
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     (void)fake_program_arguments();
     write_program("swanctl", "initiate completed successfully", 0);
-    assert_int_equal(ipsec_strongswan.change(&osaka, IPSEC_INITIATE, NULL, soon(), &e), 0);
+    assert_int_equal(ipsec_strongswan.change(&osaka, IPSEC_INITIATE, nullptr, soon(), &e), 0);
     assert_non_null(
         strstr(fake_program_arguments(), "--initiate\n--ike\nosaka\n--child\nnet\n--timeout\n"));
     write_program("swanctl", "plugin 'ldap': failed to load\n" NOT_FOUND, 22);
-    assert_int_equal(ipsec_strongswan.change(&osaka, IPSEC_INITIATE, NULL, soon(), &e),
+    assert_int_equal(ipsec_strongswan.change(&osaka, IPSEC_INITIATE, nullptr, soon(), &e),
                      -ERR_CONNECT);
     assert_string_equal(e.text, "swanctl: " NOT_FOUND);
 }
 
 /* An IKE SA whose other gateway does not answer would block a new one. */
 static void
-strongswan_ends_the_ike_sa_only_if_no_other_child_uses_it(void **state)
+strongswan_ends_the_ike_sa_only_if_no_other_child_uses_it(void **)
 {
     const struct {
         const char *name;
@@ -172,21 +169,20 @@ strongswan_ends_the_ike_sa_only_if_no_other_child_uses_it(void **state)
         {"alone", SAS(SA("net", "INSTALLED")), "--terminate\n--force\n--ike\nosaka\n"},
         {"with others", SAS(SA("net", "INSTALLED") " " SA("own", "INSTALLED")),
          "--terminate\n--ike\nosaka\n--child\nnet\n--timeout\n"},
-        {"others only", SAS(SA("own", "INSTALLED")), NULL},
-        {"down", DOWN, NULL},
+        {"others only", SAS(SA("own", "INSTALLED")), nullptr},
+        {"down", DOWN, nullptr},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct err e = {0};
-        const char *found = NULL;
+        struct err e = {};
+        const char *found = nullptr;
 
         print_message("  %s\n", cases[i].name);
         write_program("swanctl", cases[i].text, 0);
         (void)fake_program_arguments();
-        assert_int_equal(ipsec_strongswan.change(&osaka, IPSEC_TERMINATE, NULL, soon(), &e), 0);
+        assert_int_equal(ipsec_strongswan.change(&osaka, IPSEC_TERMINATE, nullptr, soon(), &e), 0);
         found = strstr(fake_program_arguments(), "--terminate");
-        if (cases[i].arguments == NULL) {
+        if (cases[i].arguments == nullptr) {
             assert_null(found);
         } else {
             assert_non_null(found);
@@ -196,7 +192,7 @@ strongswan_ends_the_ike_sa_only_if_no_other_child_uses_it(void **state)
 }
 
 static void
-libreswan_needs_the_sas_of_all_subnets(void **state)
+libreswan_needs_the_sas_of_all_subnets(void **)
 {
     const struct {
         const char *name;
@@ -210,11 +206,10 @@ libreswan_needs_the_sas_of_all_subnets(void **state)
         {"several, one down", STATUS_SUBNETS, TRAFFIC("osaka/1x1"), "osaka/1x2 has no IPsec SA"},
         {"no message number", &STATUS[sizeof("000")], "", "osaka has no IPsec SA"},
     };
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        e = (struct err){0};
+        e = (struct err){};
         print_message("  %s\n", cases[i].name);
         write_libreswan(cases[i].status, cases[i].traffic);
         assert_int_equal(ipsec_libreswan.check(&osaka, soon(), &e),
@@ -227,11 +222,11 @@ libreswan_needs_the_sas_of_all_subnets(void **state)
 
 /* The exit code of whack says little, so the agent asks for the SA afterwards. */
 static void
-libreswan_changes_only_what_is_needed(void **state)
+libreswan_changes_only_what_is_needed(void **)
 {
     static const char ask[] = "whack\n--status\nwhack\n--trafficstatus\n";
     static const char both[] = TRAFFIC("osaka/1x1") TRAFFIC("osaka/1x2");
-    struct addr target = {0};
+    struct addr target = {};
     const struct {
         const char *name;
         const char *traffic;
@@ -240,25 +235,24 @@ libreswan_changes_only_what_is_needed(void **state)
         const char *changes;
         const char *reason;
     } cases[] = {
-        {"initiate the missing one", TRAFFIC("osaka/1x1"), IPSEC_INITIATE, NULL,
+        {"initiate the missing one", TRAFFIC("osaka/1x1"), IPSEC_INITIATE, nullptr,
          "whack\n--initiate\n--name\nosaka/1x2\nwhack\n--trafficstatus\n", "ipsec: refused"},
-        {"nothing is missing", both, IPSEC_INITIATE, NULL, "", ""},
+        {"nothing is missing", both, IPSEC_INITIATE, nullptr, "", ""},
         {"terminate the one that carries the ping", both, IPSEC_TERMINATE, &target,
          "whack\n--terminate\n--name\nosaka/1x2\nwhack\n--trafficstatus\n",
          "ipsec whack --terminate: no effect"},
-        {"terminate all", both, IPSEC_TERMINATE, NULL,
+        {"terminate all", both, IPSEC_TERMINATE, nullptr,
          "whack\n--terminate\n--name\nosaka/1x1\nwhack\n--trafficstatus\n"
          "whack\n--terminate\n--name\nosaka/1x2\nwhack\n--trafficstatus\n",
          "ipsec whack --terminate: no effect"},
-        {"all are down", TRAFFIC("osaka2"), IPSEC_TERMINATE, NULL, "", ""},
+        {"all are down", TRAFFIC("osaka2"), IPSEC_TERMINATE, nullptr, "", ""},
     };
 
-    (void)state;
     assert_true(addr_parse("10.1.2.250", &target));
     (void)fake_program_arguments();
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct err e = {0};
-        const char *arguments = NULL;
+        struct err e = {};
+        const char *arguments = nullptr;
 
         print_message("  %s\n", cases[i].name);
         write_libreswan(STATUS_SUBNETS, cases[i].traffic);

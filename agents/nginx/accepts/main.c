@@ -20,18 +20,18 @@
 #include <sys/socket.h>
 #include <sys/stat.h>
 
-#define DEFAULT_CONFIG     "/etc/nginx/nginx.conf"
-#define DEFAULT_TIMEOUT_MS 30000
-#define CONNECT_MS         1000
-#define POLL_MS            100
-#define TEXT_MAX           8192
+#define DEFAULT_CONFIG "/etc/nginx/nginx.conf"
+constexpr int DEFAULT_TIMEOUT_MS = 30000;
+constexpr int CONNECT_MS = 1000;
+constexpr int POLL_MS = 100;
+constexpr int TEXT_MAX = 8192;
 
 static const char *
 variable(const char *name, const char *otherwise)
 {
     const char *value = getenv(name);
 
-    return value == NULL || value[0] == '\0' ? otherwise : value;
+    return value == nullptr || value[0] == '\0' ? otherwise : value;
 }
 
 /* The master shows its command line in its title. Any user could show the same. */
@@ -41,7 +41,7 @@ is_master(int proc_fd, const char *pid, const char *config)
     OCF_CLOSE int process_fd = openat(proc_fd, pid, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     OCF_CLOSE int fd = -1;
     OCF_BUF struct buf title = BUF_INIT(TEXT_MAX);
-    const char *option = NULL;
+    const char *option = nullptr;
     struct stat status;
 
     if (process_fd < 0 || fstat(process_fd, &status) < 0 || status.st_uid != geteuid()) {
@@ -53,21 +53,21 @@ is_master(int proc_fd, const char *pid, const char *config)
         return false;
     }
     option = strstr(buf_str(&title), " -c ");
-    return option != NULL && strcmp(option + strlen(" -c "), config) == 0;
+    return option != nullptr && strcmp(option + strlen(" -c "), config) == 0;
 }
 
 /* Find the socket of this nginx with the lowest port. All workers serve all ports. */
 static bool
 find_listener(const char *config, struct listener *ret)
 {
-    OCF_LISTENERS struct listeners all = {0};
-    DIR *proc = listeners_find(LISTENERS_ANY_PORT, &all, NULL) < 0 ? NULL : opendir("/proc");
-    struct listener lowest = {0};
+    OCF_LISTENERS struct listeners all = {};
+    DIR *proc = listeners_find(LISTENERS_ANY_PORT, &all, nullptr) < 0 ? nullptr : opendir("/proc");
+    struct listener lowest = {};
 
-    if (proc == NULL) {
+    if (proc == nullptr) {
         return false;
     }
-    for (const struct dirent *entry = NULL; (entry = readdir(proc)) != NULL;) {
+    for (const struct dirent *entry = nullptr; (entry = readdir(proc)) != nullptr;) {
         uint64_t pid = 0;
 
         if (!parse_number(entry->d_name, &pid) || !is_master(dirfd(proc), entry->d_name, config)) {
@@ -89,10 +89,10 @@ find_listener(const char *config, struct listener *ret)
 static uint64_t
 count_waiting(const struct listener *at)
 {
-    OCF_LISTENERS struct listeners all = {0};
+    OCF_LISTENERS struct listeners all = {};
     uint64_t n = 0;
 
-    (void)!listeners_find(at->port, &all, NULL);
+    (void)!listeners_find(at->port, &all, nullptr);
     for (size_t i = 0; i < all.n; i++) {
         n += addr_equal(&all.items[i].address, &at->address) ? all.items[i].backlog : 0;
     }
@@ -151,7 +151,7 @@ accepts(const struct listener *at, struct deadline d)
 static void
 describe(const char *config, const struct listener *at, struct buf *ret)
 {
-    struct stat status = {0};
+    struct stat status = {};
 
     (void)stat(config, &status);
     buf_addf(ret, "%u %lld %lld", at->port, (long long)status.st_mtime, (long long)status.st_size);
@@ -181,7 +181,7 @@ main(void)
     has_passed = cache_get(&state, buf_str(&key), &passed) &&
                  strcmp(buf_str(&passed), buf_str(&present)) == 0;
 
-    if (accepts(&at, deadline_in(&clock_system, NULL, timeout_ms / 2, -1))) {
+    if (accepts(&at, deadline_in(&clock_system, nullptr, timeout_ms / 2, -1))) {
         if (!has_passed) {
             cache_put(&state, buf_str(&key), buf_str(&present), present.len);
         }

@@ -35,13 +35,13 @@ read_as_agent(const char *datagram, size_t len, struct buf *trace)
     static const struct control_status unknown = {.version = 0};
     struct control_status status = {.version = 12345};
     struct control_status sent = unknown;
-    struct err e = {0};
+    struct err e = {};
     int fds[2];
     int rc = 0;
 
     deliver(datagram, len, fds);
-    rc = control_ask(fds[1], CONTROL_STATUS, deadline_in(&clock_system, NULL, FUZZ_PATIENCE_MS, -1),
-                     &status, &e);
+    rc = control_ask(fds[1], CONTROL_STATUS,
+                     deadline_in(&clock_system, nullptr, FUZZ_PATIENCE_MS, -1), &status, &e);
     FUZZ_CHECK(close(fds[0]) == 0 && close(fds[1]) == 0);
     if (rc < 0) {
         FUZZ_CHECK(status.version == 12345);

@@ -11,12 +11,12 @@ check_answer(int status, bool head_only, struct buf *trace)
 {
     char answer[HTTP_PROBE_ANSWER_MAX];
     size_t len = http_probe_answer(status, head_only, answer);
-    const char *end = NULL;
+    const char *end = nullptr;
 
     FUZZ_CHECK(len > 0 && len < sizeof(answer) && strnlen(answer, len) == len);
     answer[len] = '\0';
     end = strstr(answer, "\r\n\r\n");
-    FUZZ_CHECK(end != NULL && (end[4] == '\0') == head_only);
+    FUZZ_CHECK(end != nullptr && (end[4] == '\0') == head_only);
     fuzz_say(trace, "%d %s", status, answer);
 }
 
@@ -35,7 +35,7 @@ fuzz_run(const char *text, size_t len, struct buf *trace)
         /* Allocate the exact size, so that AddressSanitizer finds reads beyond it. */
         OCF_FREE char *piece = malloc(n);
 
-        FUZZ_CHECK(piece != NULL);
+        FUZZ_CHECK(piece != nullptr);
         memcpy(piece, text, n);
         first = http_probe_status(piece, n, PATH, &first_head_only);
     }

@@ -18,8 +18,8 @@
  * process that executes this program, as the agent executes itself.
  */
 
-#define PATH   "/healthz"
-#define CHECKS 4 /* simultaneous clients */
+#define PATH "/healthz"
+constexpr int CHECKS = 4; /* simultaneous clients */
 
 struct check {
     int fd;
@@ -54,7 +54,7 @@ watch(void)
     if (pid == 0) {
         while (poll(&self, 1, -1) < 0 && errno == EINTR) {
         }
-        (void)syscall(SYS_pidfd_send_signal, listener.pidfd, SIGKILL, NULL, 0);
+        (void)syscall(SYS_pidfd_send_signal, listener.pidfd, SIGKILL, nullptr, 0);
         _exit(0);
     }
     FUZZ_CHECK(close(self.fd) == 0);
@@ -67,7 +67,7 @@ start(void)
 
     port = loopback();
     fd = listen_somewhere(&port);
-    FUZZ_CHECK(listener_spawn(own_instance(), PATH, &fd, 1, &listener, &(struct err){0}) == 0);
+    FUZZ_CHECK(listener_spawn(own_instance(), PATH, &fd, 1, &listener, &(struct err){}) == 0);
     watch();
 }
 
@@ -144,8 +144,9 @@ check_counts(void)
     OCF_LISTENER_PROCESS struct listener_process found = LISTENER_PROCESS_INIT;
     struct control_status s = {.version = 0};
 
-    FUZZ_CHECK(listener_find(own_instance(), -1, &found, NULL) == 1);
-    FUZZ_CHECK(control_ask(found.control_fd, CONTROL_STATUS, in(FUZZ_PATIENCE_MS), &s, NULL) == 0);
+    FUZZ_CHECK(listener_find(own_instance(), -1, &found, nullptr) == 1);
+    FUZZ_CHECK(control_ask(found.control_fd, CONTROL_STATUS, in(FUZZ_PATIENCE_MS), &s, nullptr) ==
+               0);
     FUZZ_CHECK(s.accepted == n_accepted && s.own == n_accepted);
     FUZZ_CHECK(s.checks == 0 && s.open == 0 && s.draining == 0);
     FUZZ_CHECK(s.refused + s.dropped <= n_accepted);
@@ -157,7 +158,7 @@ fuzz_run(const char *text, size_t len, struct buf *trace)
     static struct check checks[CHECKS];
     const char *rest = text;
     size_t rest_len = len;
-    const char *piece = NULL;
+    const char *piece = nullptr;
     size_t piece_len = 0;
 
     if (listener.pid < 0) {

@@ -9,13 +9,13 @@
 
 #include <stdio.h>
 
-#define WAIT_MS  20000
-#define SHORT_MS 50
+constexpr int WAIT_MS = 20000;
+constexpr int SHORT_MS = 50;
 
 static inline struct deadline
 in(uint64_t ms)
 {
-    return deadline_in(&clock_system, NULL, ms, -1);
+    return deadline_in(&clock_system, nullptr, ms, -1);
 }
 
 /* A name of a resource that no other process of this host uses. */
@@ -32,9 +32,9 @@ own_instance(void)
 static inline int
 listen_somewhere(struct tcp_port *t)
 {
-    struct sockaddr_in6 local = {0};
+    struct sockaddr_in6 local = {};
     socklen_t len = sizeof(local);
-    struct err e = {0};
+    struct err e = {};
     int fd = -1;
 
     if (tcp_port_listen(t, &fd, &e) < 0 || getsockname(fd, (struct sockaddr *)&local, &len) < 0) {

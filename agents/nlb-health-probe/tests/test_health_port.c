@@ -14,7 +14,7 @@
 #define DYING    "/die"      /* exits at once */
 #define STUBBORN "/stubborn" /* ignores SIGTERM */
 
-#define DRAIN_MS 200
+constexpr int DRAIN_MS = 200;
 
 static struct ocf_ctx
 context(const struct fake *f, struct params *p)
@@ -36,7 +36,7 @@ open_port(const char *path, int *ret_fd)
     assert_true(*ret_fd >= 0);
     return (struct params){.port = t.port,
                            .bind = {.items = {t.address}, .n = 1},
-                           .protocol = path == NULL ? PROTOCOL_TCP : PROTOCOL_HTTP,
+                           .protocol = path == nullptr ? PROTOCOL_TCP : PROTOCOL_HTTP,
                            .path = path};
 }
 
@@ -53,13 +53,13 @@ wait_for_answer(const struct params *p)
 {
     const struct tcp_port t = {.address = p->bind.items[0], .port = p->port};
 
-    assert_int_equal(tcp_port_check(&t, NULL, in(WAIT_MS), NULL), 0);
+    assert_int_equal(tcp_port_check(&t, nullptr, in(WAIT_MS), nullptr), 0);
 }
 
 static enum ocf_state
 state_of(struct ocf_ctx *ctx)
 {
-    return health_port_state(ctx, &(struct control_status){0}, &(struct err){0});
+    return health_port_state(ctx, &(struct control_status){}, &(struct err){});
 }
 
 /* Stop the resource, and check that it is stopped. Returns the signal that has ended a listener. */
@@ -68,7 +68,7 @@ stop_resource(struct ocf_ctx *ctx)
 {
     int status = 0;
 
-    assert_int_equal(health_port_stop(ctx, &(struct err){0}), 0);
+    assert_int_equal(health_port_stop(ctx, &(struct err){}), 0);
     assert_int_equal(state_of(ctx), OCF_INACTIVE);
     while (waitpid(-1, &status, WNOHANG) > 0) {
     }
@@ -93,11 +93,11 @@ socket_name(const char *prefix, const char *suffix)
 static void
 health_port_start_look_and_stop(void **state)
 {
-    struct params p = free_port(NULL);
+    struct params p = free_port(nullptr);
     struct ocf_ctx ctx = context(*state, &p);
     struct ocf_ctx other = context(*state, &p);
     struct control_status status;
-    struct err e = {0};
+    struct err e = {};
 
     ctx.cache.dir_fd = -1; /* the listener needs no state directory */
     other.instance = "test-";
@@ -117,13 +117,13 @@ health_port_start_look_and_stop(void **state)
 static void
 listener_spawn_beside_another_is_refused(void **state)
 {
-    struct params p = free_port(NULL);
+    struct params p = free_port(nullptr);
     struct listener_process second = LISTENER_PROCESS_INIT;
     struct ocf_ctx ctx = context(*state, &p);
-    struct err e = {0};
+    struct err e = {};
 
     assert_int_equal(health_port_start(&ctx, &e), 0);
-    assert_int_equal(listener_spawn(ctx.instance, NULL, &(int){0}, 0, &second, &e), -ERR_SYSTEM);
+    assert_int_equal(listener_spawn(ctx.instance, nullptr, &(int){0}, 0, &second, &e), -ERR_SYSTEM);
     assert_non_null(strstr(e.text, "in use"));
     assert_int_equal(state_of(&ctx), OCF_ACTIVE);
     (void)stop_resource(&ctx);
@@ -134,7 +134,7 @@ health_port_start_of_one_that_ends_at_once_says_how(void **state)
 {
     struct params p = free_port(DYING);
     struct ocf_ctx ctx = context(*state, &p);
-    struct err e = {0};
+    struct err e = {};
 
     assert_int_equal(health_port_start(&ctx, &e), -ERR_SYSTEM);
     assert_int_equal(e.code, -ERR_SYSTEM);
@@ -148,10 +148,10 @@ listener_end_of_one_that_ignores_sigterm_or_has_ended(void **state)
     struct params p = free_port(STUBBORN);
     struct ocf_ctx ctx = context(*state, &p);
 
-    assert_int_equal(health_port_start(&ctx, &(struct err){0}), 0);
-    assert_int_equal(listener_find(ctx.instance, -1, &found, NULL), 1);
+    assert_int_equal(health_port_start(&ctx, &(struct err){}), 0);
+    assert_int_equal(listener_find(ctx.instance, -1, &found, nullptr), 1);
     assert_int_equal(stop_resource(&ctx), SIGKILL);
-    assert_int_equal(listener_end(&found, in(WAIT_MS), NULL), 0);
+    assert_int_equal(listener_end(&found, in(WAIT_MS), nullptr), 0);
 }
 
 static void
@@ -159,12 +159,12 @@ health_port_preflight_keeps_the_advice_in_a_long_reason(void **state)
 {
     struct params p = {.port = 54321, .bind.n = 1};
     struct ocf_ctx ctx = context(*state, &p);
-    OCF_FINDINGS struct findings findings = {0};
+    OCF_FINDINGS struct findings findings = {};
 
     ctx.findings = &findings;
     assert_true(addr_parse("2001:db8:1111:2222:3333:4444:5555:6666", &p.bind.items[0]));
     health_port_preflight(&ctx);
-    if (strstr(fake_instance_exit_reason(&ctx), "cannot listen") == NULL) {
+    if (strstr(fake_instance_exit_reason(&ctx), "cannot listen") == nullptr) {
         skip_because("this host has no IPv6, or allows foreign addresses");
     }
     assert_non_null(
@@ -177,12 +177,12 @@ health_port_with_a_full_queue_is_active_and_stops(void **state)
 {
     OCF_LISTENER_PROCESS struct listener_process found = LISTENER_PROCESS_INIT;
     OCF_CLOSE int port_fd = -1;
-    struct params p = open_port(NULL, &port_fd);
+    struct params p = open_port(nullptr, &port_fd);
     struct ocf_ctx ctx = context(*state, &p);
     int fd = -1;
 
     /* Without a second descriptor, the later listener does not accept control connections. */
-    assert_int_equal(listener_spawn(ctx.instance, LATER, &port_fd, 1, &found, &(struct err){0}), 0);
+    assert_int_equal(listener_spawn(ctx.instance, LATER, &port_fd, 1, &found, &(struct err){}), 0);
     wait_for_answer(&p);
     while ((fd = control_connect(socket_name("@ocf-aws/", ""))) >= 0) {
         (void)close(fd);
@@ -208,8 +208,10 @@ be_later(void)
         {.fd = LISTENER_FD_PORTS, .events = POLLIN}};
 
     while (setuid(listener_user()) == 0 && poll(p, ARRAY_LEN(p), WAIT_MS) > 0) {
-        OCF_CLOSE int client = p[0].revents == 0 ? -1 : accept4(p[0].fd, NULL, NULL, SOCK_CLOEXEC);
-        OCF_CLOSE int checker = p[1].revents == 0 ? -1 : accept4(p[1].fd, NULL, NULL, SOCK_CLOEXEC);
+        OCF_CLOSE int client =
+            p[0].revents == 0 ? -1 : accept4(p[0].fd, nullptr, nullptr, SOCK_CLOEXEC);
+        OCF_CLOSE int checker =
+            p[1].revents == 0 ? -1 : accept4(p[1].fd, nullptr, nullptr, SOCK_CLOEXEC);
 
         if (client >= 0) {
             unsigned char command = (unsigned char)control_read_request(client);
@@ -226,10 +228,10 @@ health_port_of_a_later_version_goes_by_its_port_and_drains(void **state)
 {
     OCF_LISTENER_PROCESS struct listener_process later = LISTENER_PROCESS_INIT;
     OCF_CLOSE int port_fd = -1;
-    struct params p = open_port(NULL, &port_fd);
+    struct params p = open_port(nullptr, &port_fd);
     struct ocf_ctx ctx = context(*state, &p);
     struct control_status status = {.checks = 7};
-    struct err e = {0};
+    struct err e = {};
     unsigned char commands[8];
     int told[2];
 
@@ -239,7 +241,7 @@ health_port_of_a_later_version_goes_by_its_port_and_drains(void **state)
     wait_for_answer(&p);
     assert_int_equal(health_port_state(&ctx, &status, &e), OCF_ACTIVE);
     assert_int_equal(status.checks, 0);
-    p = free_port(NULL);
+    p = free_port(nullptr);
     assert_int_equal(health_port_state(&ctx, &status, &e), OCF_FAILED);
     assert_int_equal(e.code, -ERR_SYSTEM);
     /* The time of an earlier drain is unknown, so the stop waits for the whole time. */
@@ -265,9 +267,9 @@ start_released(const struct fake *f, mode_t mode, struct params *ret)
     char directory[32];
     pid_t pid = 0;
 
-    *ret = open_port(NULL, &port_fd);
+    *ret = open_port(nullptr, &port_fd);
     (void)snprintf(directory, sizeof(directory), "/proc/self/fd/%d/", f->cache.dir_fd);
-    assert_int_equal(control_bind(socket_name(directory, ".sock"), &control_fd, &(struct err){0}),
+    assert_int_equal(control_bind(socket_name(directory, ".sock"), &control_fd, &(struct err){}),
                      0);
     assert_int_equal(fchmod(control_fd, mode), 0);
     assert_int_equal(listen(control_fd, 8), 0);
@@ -278,7 +280,7 @@ start_released(const struct fake *f, mode_t mode, struct params *ret)
         (void)dup2(fcntl(control_fd, F_DUPFD_CLOEXEC, 10), LISTENER_FD_CONTROL);
         (void)dup2(high, LISTENER_FD_PORTS);
         (void)close(LISTENER_FD_PORTS + 1);
-        (void)execl("/proc/self/exe", LISTENER_NAME, instance, "", NULL);
+        (void)execl("/proc/self/exe", LISTENER_NAME, instance, "", nullptr);
         _exit(127);
     }
     wait_for_answer(ret);
@@ -293,7 +295,7 @@ health_port_finds_and_ends_released_listeners_without_their_files(void **state)
     struct params p;
     struct ocf_ctx ctx = context(f, &p);
     struct control_status status;
-    struct err e = {0};
+    struct err e = {};
 
     for (unsigned i = 0; i < 2; i++) {
         (void)start_released(f, CONTROL_MODE, &p);
@@ -304,7 +306,7 @@ health_port_finds_and_ends_released_listeners_without_their_files(void **state)
         assert_int_equal(status.version, 0);
     }
     (void)stop_resource(&ctx);
-    assert_int_equal(waitpid(-1, NULL, WNOHANG), -1); /* no child process is left */
+    assert_int_equal(waitpid(-1, nullptr, WNOHANG), -1); /* no child process is left */
 }
 
 /* A process of the listener's user may have the arguments of the listener. */
@@ -317,9 +319,9 @@ health_port_takes_no_process_without_a_control_socket(void **state)
     pid_t pid = start_released(f, ACCESSPERMS, &p);
 
     (void)stop_resource(&ctx);
-    assert_int_equal(waitpid(pid, NULL, WNOHANG), 0);
+    assert_int_equal(waitpid(pid, nullptr, WNOHANG), 0);
     assert_int_equal(kill(pid, SIGKILL), 0);
-    assert_int_equal(waitpid(pid, NULL, 0), pid);
+    assert_int_equal(waitpid(pid, nullptr, 0), pid);
     assert_int_equal(unlinkat(f->cache.dir_fd, socket_name("", ".sock"), 0), 0);
 }
 
@@ -339,8 +341,9 @@ main(int argc, char **argv)
     };
 
     if (!listener_is(argc, argv)) {
-        return harness_has_pidfd() ? cmocka_run_group_tests_name("health_port", tests, NULL, NULL)
-                                   : 0;
+        return harness_has_pidfd()
+                   ? cmocka_run_group_tests_name("health_port", tests, nullptr, nullptr)
+                   : 0;
     }
     if (strcmp(argv[2], LATER) == 0) {
         return be_later();

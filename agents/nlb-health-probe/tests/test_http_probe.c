@@ -15,7 +15,7 @@ status_of(const char *text, bool *ret_head_only)
 }
 
 static void
-http_probe_status_of_whole_requests(void **state)
+http_probe_status_of_whole_requests(void **)
 {
     static const struct {
         const char *text;
@@ -50,7 +50,6 @@ http_probe_status_of_whole_requests(void **state)
         {"GET /health http/1.1\r\n\r\n", 400, false},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         bool head_only = !cases[i].head_only;
 
@@ -63,12 +62,11 @@ http_probe_status_of_whole_requests(void **state)
 
 /* Each incomplete beginning of a request must return 0. */
 static void
-http_probe_status_byte_by_byte_waits_for_the_end(void **state)
+http_probe_status_byte_by_byte_waits_for_the_end(void **)
 {
     static const char text[] = "HEAD /health HTTP/1.1\r\nHost: a\r\nX: y z\r\n\r\n";
     bool head_only = false;
 
-    (void)state;
     for (size_t len = 0; len < strlen(text); len++) {
         assert_int_equal(http_probe_status(text, len, PATH, &head_only), 0);
     }
@@ -81,7 +79,7 @@ http_probe_status_byte_by_byte_waits_for_the_end(void **state)
 
 /* Headers of the proxy protocol, which come before the request if the target group enables it. */
 static void
-http_probe_status_behind_a_proxy_header(void **state)
+http_probe_status_behind_a_proxy_header(void **)
 {
     static const struct {
         const char *text;
@@ -104,7 +102,6 @@ http_probe_status_behind_a_proxy_header(void **state)
     };
     bool head_only = false;
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         int status = http_probe_status(cases[i].text, cases[i].len, PATH, &head_only);
 
@@ -118,7 +115,7 @@ http_probe_status_behind_a_proxy_header(void **state)
 }
 
 static void
-http_probe_status_refuses_noise_at_its_first_byte(void **state)
+http_probe_status_refuses_noise_at_its_first_byte(void **)
 {
     static const char *const noise[] = {"\x16\x03\x01",
                                         "get /health",
@@ -135,7 +132,6 @@ http_probe_status_refuses_noise_at_its_first_byte(void **state)
                                         "ABCDEFGHIJKLMNOPQ"};
     bool head_only = false;
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(noise); i++) {
         if (status_of(noise[i], &head_only) != 400) {
             fail_msg("%s", noise[i]);
@@ -145,12 +141,11 @@ http_probe_status_refuses_noise_at_its_first_byte(void **state)
 }
 
 static void
-http_probe_status_of_a_head_that_does_not_end_is_400(void **state)
+http_probe_status_of_a_head_that_does_not_end_is_400(void **)
 {
     char text[HTTP_PROBE_HEAD_MAX];
     bool head_only = false;
 
-    (void)state;
     memset(text, 'x', sizeof(text));
     memcpy(text, "GET /", strlen("GET /"));
     assert_int_equal(http_probe_status(text, sizeof(text) - 1, PATH, &head_only), 0);
@@ -161,12 +156,11 @@ http_probe_status_of_a_head_that_does_not_end_is_400(void **state)
 
 /* Any input must return a known status, without reading beyond its end. */
 static void
-http_probe_status_of_random_bytes(void **state)
+http_probe_status_of_random_bytes(void **)
 {
     static const char some[] = "GETHAD /:?.\r\n\thealthP1\x01\x80";
     unsigned seed = 7;
 
-    (void)state;
     for (unsigned round = 0; round < 200000; round++) {
         size_t len = (size_t)rand_r(&seed) % 48;
         char *text = malloc(len == 0 ? 1 : len);
@@ -184,16 +178,15 @@ http_probe_status_of_random_bytes(void **state)
 }
 
 static void
-http_probe_answer_is_whole(void **state)
+http_probe_answer_is_whole(void **)
 {
     static const int statuses[] = {200, 400, 404, 503};
     char text[HTTP_PROBE_ANSWER_MAX];
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(statuses); i++) {
         char begin[16];
         char length[48];
-        const char *content = NULL;
+        const char *content = nullptr;
         size_t len = http_probe_answer(statuses[i], false, text);
 
         assert_uint_in_range(len, 1, sizeof(text) - 2);
@@ -209,24 +202,22 @@ http_probe_answer_is_whole(void **state)
 }
 
 static void
-http_probe_answer_to_head_has_no_content(void **state)
+http_probe_answer_to_head_has_no_content(void **)
 {
     char with[HTTP_PROBE_ANSWER_MAX];
     char without[HTTP_PROBE_ANSWER_MAX];
     size_t len = http_probe_answer(200, true, without);
 
-    (void)state;
     assert_true(http_probe_answer(200, false, with) > len);
     assert_memory_equal(with, without, len);
     assert_string_equal(without + len - 4, "\r\n\r\n");
 }
 
 static void
-http_probe_answer_unknown_status_is_not_healthy(void **state)
+http_probe_answer_unknown_status_is_not_healthy(void **)
 {
     char text[HTTP_PROBE_ANSWER_MAX];
 
-    (void)state;
     (void)http_probe_answer(299, false, text);
     assert_memory_equal(text, "HTTP/1.1 503 ", 13);
 }
@@ -246,5 +237,5 @@ main(void)
         cmocka_unit_test(http_probe_answer_unknown_status_is_not_healthy),
     };
 
-    return cmocka_run_group_tests_name("http_probe", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("http_probe", tests, nullptr, nullptr);
 }

@@ -14,8 +14,8 @@
 
 /* listener_spawn() executes this program as the listener. */
 
-#define OPEN_MAX 512 /* CONNECTIONS_MAX of the listener */
-#define REQUEST  "GET /health HTTP/1.1\r\n\r\n"
+constexpr int OPEN_MAX = 512; /* CONNECTIONS_MAX of the listener */
+#define REQUEST "GET /health HTTP/1.1\r\n\r\n"
 
 struct running {
     struct listener_process id;
@@ -31,8 +31,8 @@ start(const char *path)
     OCF_CLOSE int fd = listen_somewhere(&r.port);
     struct deadline d = in(WAIT_MS);
 
-    assert_int_equal(listener_spawn(own_instance(), path, &fd, 1, &r.id, &(struct err){0}), 0);
-    while (listener_find(own_instance(), -1, &found, NULL) != 1 || found.control_fd < 0) {
+    assert_int_equal(listener_spawn(own_instance(), path, &fd, 1, &r.id, &(struct err){}), 0);
+    while (listener_find(own_instance(), -1, &found, nullptr) != 1 || found.control_fd < 0) {
         assert_int_equal(deadline_sleep(d, 1), 0);
     }
     return r;
@@ -43,7 +43,7 @@ ask(enum control_command command)
 {
     OCF_LISTENER_PROCESS struct listener_process found = LISTENER_PROCESS_INIT;
     struct control_status s;
-    struct err e = {0};
+    struct err e = {};
 
     if (listener_find(own_instance(), -1, &found, &e) != 1 ||
         control_ask(found.control_fd, command, in(WAIT_MS), &s, &e) < 0) {
@@ -55,8 +55,8 @@ ask(enum control_command command)
 static void
 stop_listener(struct running *r)
 {
-    assert_int_equal(listener_end(&r->id, in(WAIT_MS), NULL), 0);
-    (void)waitpid(r->id.pid, NULL, 0);
+    assert_int_equal(listener_end(&r->id, in(WAIT_MS), nullptr), 0);
+    (void)waitpid(r->id.pid, nullptr, 0);
     listener_process_done(&r->id);
 }
 
@@ -82,15 +82,14 @@ is_closed(int fd, uint64_t ms)
 }
 
 static void
-listener_counts_connections_of_this_host_apart(void **state)
+listener_counts_connections_of_this_host_apart(void **)
 {
-    struct running r = start(NULL);
+    struct running r = start(nullptr);
 
-    (void)state;
     for (unsigned i = 1; i <= 3; i++) {
         struct control_status s;
 
-        assert_int_equal(tcp_port_check(&r.port, NULL, in(WAIT_MS), NULL), 0);
+        assert_int_equal(tcp_port_check(&r.port, nullptr, in(WAIT_MS), nullptr), 0);
         s = ask(CONTROL_STATUS);
         assert_int_equal(s.accepted, i);
         assert_int_equal(s.own, i);
@@ -102,20 +101,19 @@ listener_counts_connections_of_this_host_apart(void **state)
 
 /* The listener must have only one thread, because it uses no locks. */
 static void
-listener_has_one_thread(void **state)
+listener_has_one_thread(void **)
 {
     struct running r = start("/health");
     int fd = connect_to(&r);
     unsigned n_threads = 0;
     char path[64];
-    DIR *tasks = NULL;
+    DIR *tasks = nullptr;
 
-    (void)state;
-    assert_int_equal(tcp_port_check(&r.port, "/health", in(WAIT_MS), NULL), 0);
+    assert_int_equal(tcp_port_check(&r.port, "/health", in(WAIT_MS), nullptr), 0);
     (void)snprintf(path, sizeof(path), "/proc/%d/task", (int)r.id.pid);
     tasks = opendir(path);
     assert_non_null(tasks);
-    for (const struct dirent *entry = readdir(tasks); entry != NULL; entry = readdir(tasks)) {
+    for (const struct dirent *entry = readdir(tasks); entry != nullptr; entry = readdir(tasks)) {
         n_threads += entry->d_name[0] != '.';
     }
     (void)closedir(tasks);
@@ -125,13 +123,12 @@ listener_has_one_thread(void **state)
 }
 
 static void
-listener_makes_room_for_the_newest(void **state)
+listener_makes_room_for_the_newest(void **)
 {
     static int fds[OPEN_MAX + 10];
     struct running r = start("/health");
     struct control_status s;
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(fds); i++) {
         fds[i] = connect_to(&r);
         /* Wait after each connection, so that their order is known. */
@@ -144,7 +141,7 @@ listener_makes_room_for_the_newest(void **state)
     assert_true(is_closed(fds[0], WAIT_MS));
     assert_true(is_closed(fds[9], WAIT_MS));
     assert_false(is_closed(fds[10], 0));
-    assert_int_equal(tcp_port_check(&r.port, "/health", in(WAIT_MS), NULL), 0);
+    assert_int_equal(tcp_port_check(&r.port, "/health", in(WAIT_MS), nullptr), 0);
     for (size_t i = 0; i < ARRAY_LEN(fds); i++) {
         (void)close(fds[i]);
     }
@@ -152,13 +149,12 @@ listener_makes_room_for_the_newest(void **state)
 }
 
 static void
-listener_closes_who_does_not_ask_in_time(void **state)
+listener_closes_who_does_not_ask_in_time(void **)
 {
     struct running r = start("/health");
     int fd = connect_to(&r);
     struct control_status s;
 
-    (void)state;
     assert_int_equal(write(fd, REQUEST, 5), 5);
     assert_true(is_closed(fd, WAIT_MS));
     s = ask(CONTROL_STATUS);
@@ -169,13 +165,12 @@ listener_closes_who_does_not_ask_in_time(void **state)
 }
 
 static void
-listener_answers_a_request_in_pieces(void **state)
+listener_answers_a_request_in_pieces(void **)
 {
     struct running r = start("/health");
     int fd = connect_to(&r);
     char answer[16] = "";
 
-    (void)state;
     for (size_t i = 0; i < strlen(REQUEST); i++) {
         assert_int_equal(write(fd, REQUEST + i, 1), 1);
         (void)ask(CONTROL_STATUS); /* its answer shows that the loop has run */
@@ -187,14 +182,13 @@ listener_answers_a_request_in_pieces(void **state)
 }
 
 static void
-listener_refuses_while_it_drains(void **state)
+listener_refuses_while_it_drains(void **)
 {
-    struct running bare = start(NULL);
+    struct running bare = start(nullptr);
     struct control_status s = ask(CONTROL_DRAIN);
 
-    (void)state;
     assert_int_equal(s.draining, 1);
-    assert_int_equal(tcp_port_check(&bare.port, NULL, in(WAIT_MS), NULL), -ERR_CONNECT);
+    assert_int_equal(tcp_port_check(&bare.port, nullptr, in(WAIT_MS), nullptr), -ERR_CONNECT);
     assert_int_equal(ask(CONTROL_STATUS).draining, 1);
     assert_true(ask(CONTROL_DRAIN).draining_ms >= s.draining_ms);
     stop_listener(&bare);
@@ -202,7 +196,7 @@ listener_refuses_while_it_drains(void **state)
         struct running web = start("/health");
 
         assert_int_equal(ask(CONTROL_DRAIN).draining, 1);
-        assert_int_equal(tcp_port_check(&web.port, "/health", in(WAIT_MS), NULL), -ERR_SERVICE);
+        assert_int_equal(tcp_port_check(&web.port, "/health", in(WAIT_MS), nullptr), -ERR_SERVICE);
         assert_int_equal(ask(CONTROL_STATUS).refused, 1);
         stop_listener(&web);
     }
@@ -224,7 +218,7 @@ serves_with(rlim_t descriptors)
     for (unsigned i = 0; good && i < 20; i++) {
         int more = connect_to(&r);
 
-        good = tcp_port_check(&r.port, "/health", in(WAIT_MS), NULL) == 0 &&
+        good = tcp_port_check(&r.port, "/health", in(WAIT_MS), nullptr) == 0 &&
                ask(CONTROL_STATUS).own >= 2 * i;
         (void)close(more);
     }
@@ -237,11 +231,10 @@ serves_with(rlim_t descriptors)
 
 /* Use a child process, because a lowered limit cannot be raised again. */
 static void
-listener_with_few_descriptors_answers(void **state)
+listener_with_few_descriptors_answers(void **)
 {
     static const rlim_t limits[] = {70, 20, 16};
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(limits); i++) {
         pid_t pid = harness_fork();
         int status = 0;
@@ -257,7 +250,7 @@ listener_with_few_descriptors_answers(void **state)
 }
 
 static void
-control_read_takes_a_whole_question_only(void **state)
+control_read_takes_a_whole_question_only(void **)
 {
     static const struct {
         struct control_request question;
@@ -268,7 +261,6 @@ control_read_takes_a_whole_question_only(void **state)
         uint32_t command;
     } cases[] = {{sizeof(sent.question), CONTROL_DRAIN}, {sizeof(sent), 0}, {4, 0}};
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         int fds[2];
 
@@ -282,7 +274,7 @@ control_read_takes_a_whole_question_only(void **state)
 
 /* Answers of other versions, no answer, and a connection that is closed without an answer. */
 static void
-control_ask_takes_counters_of_its_own_version_only(void **state)
+control_ask_takes_counters_of_its_own_version_only(void **)
 {
     static const struct {
         uint32_t version;
@@ -296,7 +288,6 @@ control_ask_takes_counters_of_its_own_version_only(void **state)
                  {0, 0, -ERR_CONNECT, 1},
                  {0, -1, -ERR_TIMEOUT, 1}};
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         const struct control_status answer[2] = {{.version = cases[i].version, .checks = 7}};
         struct control_status s = {.checks = 1};
@@ -304,7 +295,8 @@ control_ask_takes_counters_of_its_own_version_only(void **state)
 
         assert_int_equal(socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, fds), 0);
         assert_true(cases[i].len < 0 || send(fds[0], answer, (size_t)cases[i].len, 0) >= 0);
-        assert_int_equal(control_ask(fds[1], CONTROL_STATUS, in(SHORT_MS), &s, NULL), cases[i].rc);
+        assert_int_equal(control_ask(fds[1], CONTROL_STATUS, in(SHORT_MS), &s, nullptr),
+                         cases[i].rc);
         assert_int_equal(s.checks, cases[i].checks);
         assert_int_equal(control_read_request(fds[0]), CONTROL_STATUS);
         (void)close(fds[0]);
@@ -333,9 +325,9 @@ main(int argc, char **argv)
     if (listener_is(argc, argv)) {
         return listener_main(argv);
     }
-    failed = cmocka_run_group_tests_name("listener", questions, NULL, NULL);
+    failed = cmocka_run_group_tests_name("listener", questions, nullptr, nullptr);
     if (harness_has_pidfd()) {
-        failed += cmocka_run_group_tests_name("listener", processes, NULL, NULL);
+        failed += cmocka_run_group_tests_name("listener", processes, nullptr, nullptr);
     }
     return failed;
 }

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "tests/harness.h"
 
-#include "../notify.h"
 #include "history/record.h"
+#include "notify/notify.h"
 
-#define MINUTE_MS 60000ULL
+constexpr uint64_t MINUTE_MS = 60000;
 
 /* A letter is a minute. The delay is 3 minutes, or 8 during planned work. */
 static void
-watch_sample_reports_only_what_lasts(void **state)
+watch_sample_reports_only_what_lasts(void **)
 {
     static const char conditions[] = "opwc";
     static const struct {
@@ -26,9 +26,8 @@ watch_sample_reports_only_what_lasts(void **state)
         {"cccc", "...C"},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct watch w = {0};
+        struct watch w = {};
         char levels[32] = "";
 
         for (size_t k = 0; cases[i].samples[k] != '\0'; k++) {
@@ -43,13 +42,12 @@ watch_sample_reports_only_what_lasts(void **state)
 }
 
 static void
-ledger_merge_any_order_gives_the_newest_of_each_series(void **state)
+ledger_merge_any_order_gives_the_newest_of_each_series(void **)
 {
     static const char *const copies[] = {"e00000001:old a00000001:x", "a00000002:y a00000003:z",
                                          "a00000003:w a00000003:z",
                                          " a a1:short a00000009 a00000009:\n a000000009:long"};
 
-    (void)state;
     for (size_t first = 0; first < ARRAY_LEN(copies); first++) {
         OCF_CLEANUP(ledger_done) struct ledger l = {.max = 2};
         OCF_BUF struct buf text = BUF_INIT(1000);
@@ -64,18 +62,17 @@ ledger_merge_any_order_gives_the_newest_of_each_series(void **state)
 }
 
 static void
-notification_of_alarm_is_plain_text_without_secrets(void **state)
+notification_of_alarm_is_plain_text_without_secrets(void **)
 {
     static const char xml[] =
         "<cib><configuration><crm_config><cluster_property_set>"
         "<nvpair name='cluster-name' value='%s$(id)'/><nvpair name='db_password' value='hunter2'/>"
         "</cluster_property_set></crm_config><nodes/><resources/></configuration><status/></cib>";
     OCF_CLEANUP(ledger_done) struct ledger alarms = ALARMS_INIT;
-    OCF_CIB struct cib c = {0};
+    OCF_CIB struct cib c = {};
     struct notification n;
 
-    (void)state;
-    assert_int_equal(cib_parse(xml, strlen(xml), &c, NULL), 0);
+    assert_int_equal(cib_parse(xml, strlen(xml), &c, nullptr), 0);
     assert_true(alarms_end_with(&alarms, STATUS_OK));
     ledger_merge(&alarms, "a00000007:critical,%E7%95%B0%1B%FF%0Ahunter2%20%2");
     assert_true(alarms_end_with(&alarms, STATUS_CRITICAL));
@@ -101,7 +98,7 @@ open_cluster(void **state)
 
     *state = c;
     c->alarms = ALARMS_INIT;
-    return cib_parse(xml, strlen(xml), &c->cib, NULL);
+    return cib_parse(xml, strlen(xml), &c->cib, nullptr);
 }
 
 static int
@@ -191,7 +188,7 @@ further_problem_is_sent_once_if_it_lasts(void **state)
     assert_non_null(strstr(message(c, 1)->text, "ocf-aws status\n\nID: "));
 
     /* A node that has restarted repeats nothing. */
-    c->nodes[0] = (struct watch){0};
+    c->nodes[0] = (struct watch){};
     assert_int_equal(pass(c, 10, "ab"), 0);
 
     assert_int_equal(pass(c, 10, "Aab"), 1);
@@ -253,10 +250,10 @@ advice_in_the_cause_of_an_event_is_marked_as_past(void **state)
         "<cause id='action-failed' detail='no route; add it'/>"
         "<setback><cause id='action-failed' detail='timed out'/></setback></event></history>";
     const struct cluster *c = *state;
-    OCF_HISTORY struct history h = {0};
+    OCF_HISTORY struct history h = {};
     struct notification n;
 
-    assert_int_equal(record_merge(&h, xml, NULL), 0);
+    assert_int_equal(record_merge(&h, xml, nullptr), 0);
     notification_of_event(&(struct round){.cib = &c->cib}, h.events, &n);
     assert_non_null(strstr(n.text, ": no route; add it (reported at that time; "));
     assert_non_null(strstr(n.text, ": timed out\n"));
@@ -280,5 +277,5 @@ main(void)
         IN_CLUSTER(advice_in_the_cause_of_an_event_is_marked_as_past),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -10,7 +10,7 @@ field(char **rest, const char *separator)
 {
     static char none[] = "";
 
-    return *rest == NULL ? none : strsep(rest, separator);
+    return *rest == nullptr ? none : strsep(rest, separator);
 }
 
 static bool
@@ -20,7 +20,7 @@ parse_lineage(struct facts *f, char *text, struct grant *storage, struct databas
     if (!parse_number(field(&text, ","), &ret->system)) {
         return false;
     }
-    while (text != NULL) {
+    while (text != nullptr) {
         struct grant *g = &storage[ret->n_grants++];
         const char *base = field(&text, ":");
 
@@ -70,7 +70,7 @@ parse_database(struct facts *f, char *line, struct grant *storage)
         !parse_lineage(f, field(&line, " "), storage, &d) ||
         !promotion_parse(optional_field(&line), &f->memory, &d.record) ||
         !parse_number(field(&line, " "), &d.heartbeat_epoch) ||
-        !parse_number(field(&line, " "), &d.written_s) || line != NULL) {
+        !parse_number(field(&line, " "), &d.written_s) || line != nullptr) {
         return (struct database){.role = DATABASE_UNREADABLE};
     }
     return d;
@@ -88,7 +88,7 @@ fact_descriptions(struct facts *f, const char *name)
     }
     d.grants = NEW(struct grant, n_grants);
     n_grants = 0;
-    for (char *rest = d.text; rest != NULL; d.n++) {
+    for (char *rest = d.text; rest != nullptr; d.n++) {
         char *line = strsep(&rest, "\n");
 
         if (d.n == DESCRIPTIONS_MAX) {

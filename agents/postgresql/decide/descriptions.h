@@ -17,7 +17,7 @@
  * Another node may have a damaged lineage, so a malformed line stands for an unreadable database.
  */
 
-#define DESCRIPTIONS_MAX 16
+constexpr int DESCRIPTIONS_MAX = 16;
 
 struct descriptions {
     struct database items[DESCRIPTIONS_MAX]; /* those after the last one are silent */

@@ -10,8 +10,8 @@
 
 #include <stdio.h>
 
-#define VERDICT_MAX 4096
-#define EXIT_USAGE  2
+constexpr int VERDICT_MAX = 4096;
+constexpr int EXIT_USAGE = 2;
 
 static const struct question *const tables[] = {
     promotion_questions,
@@ -24,23 +24,23 @@ static const struct question *
 find_question(const char *name)
 {
     for (size_t i = 0; i < ARRAY_LEN(tables); i++) {
-        for (const struct question *q = tables[i]; q->name != NULL; q++) {
+        for (const struct question *q = tables[i]; q->name != nullptr; q++) {
             if (strcmp(q->name, name) == 0) {
                 return q;
             }
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 int
 main(int argc, char **argv)
 {
-    const struct question *q = argc > 1 ? find_question(argv[1]) : NULL;
+    const struct question *q = argc > 1 ? find_question(argv[1]) : nullptr;
     OCF_BUF struct buf verdict = BUF_INIT(VERDICT_MAX);
-    struct facts f = {0};
+    struct facts f = {};
 
-    if (q == NULL) {
+    if (q == nullptr) {
         (void)fputs("usage: decide QUESTION NAME=VALUE...; postgresql and mirror run this\n",
                     stderr);
         return EXIT_USAGE;

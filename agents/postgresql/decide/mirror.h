@@ -74,7 +74,7 @@ enum mirror_step mirror_take_over(const struct mirror_facts *f);
 enum mirror_step mirror_release(const struct mirror_facts *f);
 enum mirror_step mirror_discard(const struct mirror_facts *f);
 
-/* The states for `ocf-aws status`; see common/check/remote_copy.c. */
+/* The states for `ocf-aws status`; see agents/ocf-aws/verdict/remote_copy.c. */
 enum mirror_state {
     MIRROR_SENDING,
     MIRROR_UNPROTECTED,

@@ -7,21 +7,21 @@
 #include <inttypes.h>
 
 /* The epoch is Pacemaker's admin_epoch, an int. Seconds since 2025 fit into it until 2093. */
-#define EPOCH_ORIGIN_S 1735689600
+constexpr int EPOCH_ORIGIN_S = 1735689600;
 
 static const char *const marks[] = {
     [MARK_STANDBY] = "standby",
     [MARK_ACTIVE] = "active",
     [MARK_RELEASED] = "released",
     [MARK_KEPT] = "kept",
-    NULL,
+    nullptr,
 };
 
 static const char *const presences[] = {
     [PRESENCE_ONLINE] = "online",
     [PRESENCE_OFFLINE] = "offline",
     [PRESENCE_UNCLEAN] = "unclean",
-    NULL,
+    nullptr,
 };
 
 static const char *const steps[] = {
@@ -150,5 +150,5 @@ ask_epoch(struct facts *f, struct buf *ret)
 const struct question mirror_questions[] = {
     {"mirror-take-over", ask_take_over}, {"mirror-release", ask_release},
     {"mirror-discard", ask_discard},     {"mirror-state", ask_state},
-    {"mirror-epoch", ask_epoch},         {0},
+    {"mirror-epoch", ask_epoch},         {},
 };

@@ -119,7 +119,7 @@ may_promote(const struct membership *m, size_t self, struct position forced)
 void
 remember_promotion(struct membership *m, size_t self)
 {
-    const struct position none = {0};
+    const struct position none = {};
     const struct position known = member_end(&m->members[self]);
 
     m->latest = position_exists(known) ? known : m->members[self].end;
@@ -159,7 +159,7 @@ may_follow(const struct membership *m, size_t self, const struct position *share
     if (m->members[self].record.state == RECORD_STRAY) {
         return ANSWER_NO;
     }
-    if (shared != NULL) {
+    if (shared != nullptr) {
         return includes(*shared, end) ? ANSWER_YES : ANSWER_NO;
     }
     /* After --force, a member that was not seen on this timeline may have another of its number. */

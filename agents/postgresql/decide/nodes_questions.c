@@ -5,8 +5,8 @@
 #include "question.h"
 
 /* Pacemaker supports no more nodes in a cluster. */
-#define MEMBERS_MAX 32
-#define BLANKS      " \t\n"
+constexpr int MEMBERS_MAX = 32;
+#define BLANKS " \t\n"
 
 static const char *const answers[] = {
     [ANSWER_UNKNOWN] = "unknown", [ANSWER_NO] = "no", [ANSWER_YES] = "yes"};
@@ -187,7 +187,7 @@ add_seen(struct buf *b, const struct cluster *c)
 static void
 ask_may_promote(struct facts *f, struct buf *ret)
 {
-    OCF_CLEANUP(cluster_done) struct cluster c = {0};
+    OCF_CLEANUP(cluster_done) struct cluster c = {};
 
     read_cluster(f, &c);
     read_values(f, &c, "positions", set_end);
@@ -224,7 +224,7 @@ ask_may_promote(struct facts *f, struct buf *ret)
 static void
 ask_remember_standbys(struct facts *f, struct buf *ret)
 {
-    OCF_CLEANUP(cluster_done) struct cluster c = {0};
+    OCF_CLEANUP(cluster_done) struct cluster c = {};
 
     read_cluster(f, &c);
     read_values(f, &c, "positions", set_end);
@@ -238,14 +238,14 @@ ask_remember_standbys(struct facts *f, struct buf *ret)
 static void
 ask_may_follow(struct facts *f, struct buf *ret)
 {
-    OCF_CLEANUP(cluster_done) struct cluster c = {0};
-    bool was_asked = fact_at(f, "shared", 0) != NULL;
-    struct position shared = was_asked ? fact_position(f, "shared") : (struct position){0};
+    OCF_CLEANUP(cluster_done) struct cluster c = {};
+    bool was_asked = fact_at(f, "shared", 0) != nullptr;
+    struct position shared = was_asked ? fact_position(f, "shared") : (struct position){};
 
     read_cluster(f, &c);
     c.members[c.self].end = fact_position(f, "end");
     set_record(f, &c.members[c.self], fact_text(f, "record"));
-    buf_adds(ret, answers[may_follow(&c.m, c.self, was_asked ? &shared : NULL)]);
+    buf_adds(ret, answers[may_follow(&c.m, c.self, was_asked ? &shared : nullptr)]);
 }
 
 /* --- two nodes --- */
@@ -324,5 +324,5 @@ const struct question nodes_questions[] = {
     {"may-commit-alone", ask_may_commit_alone},
     {"are-complete", ask_are_complete},
     {"may-resume", ask_may_resume},
-    {0},
+    {},
 };

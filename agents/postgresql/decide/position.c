@@ -8,7 +8,7 @@ is_same_timeline(const struct position *a, const struct position *b)
     while (a->timeline == b->timeline && (a->epoch == b->epoch || a->epoch == 0 || b->epoch == 0)) {
         a = a->origin;
         b = b->origin;
-        if (a == NULL || b == NULL) {
+        if (a == nullptr || b == nullptr) {
             return true;
         }
         if (a->lsn != b->lsn) {
@@ -23,14 +23,14 @@ shared_end(struct position a, struct position b)
 {
     const struct position *p = &a;
 
-    while (p->timeline > b.timeline && p->origin != NULL) {
+    while (p->timeline > b.timeline && p->origin != nullptr) {
         p = p->origin;
     }
     if (p->timeline > b.timeline) {
         b.lsn = UINT64_MAX;
         return b;
     }
-    return is_same_timeline(p, &b) ? *p : (struct position){0};
+    return is_same_timeline(p, &b) ? *p : (struct position){};
 }
 
 bool

@@ -15,7 +15,7 @@ static const struct position none;
 static bool
 began_at(struct position end, struct position base)
 {
-    if (end.origin == NULL) {
+    if (end.origin == nullptr) {
         return end.timeline > base.timeline;
     }
     if (end.origin->timeline == base.timeline) {
@@ -33,7 +33,7 @@ explain(struct position end, const struct promotion *p)
     if (!position_exists(found) && position_exists(end) && began_at(end, p->base)) {
         found = (struct position){.timeline = end.timeline,
                                   .epoch = p->epoch,
-                                  .origin = position_exists(p->base) ? &p->base : NULL};
+                                  .origin = position_exists(p->base) ? &p->base : nullptr};
     }
     found.lsn = position_exists(found) ? end.lsn : 0;
     return found;
@@ -127,7 +127,7 @@ review_record(const struct record_facts *f)
         /* The active database of the cluster is never a stray. */
         if (f->role == CLUSTER_ROLE_ACTIVE) {
             p.state = RECORD_VALID;
-            p.base = origin == NULL ? none : *origin;
+            p.base = origin == nullptr ? none : *origin;
         }
         return p;
     }
@@ -140,7 +140,7 @@ review_record(const struct record_facts *f)
     }
     p.state = state_of(f, &p);
     /* Later records are compared with the real beginning of this timeline. */
-    if (origin != NULL && began_at(f->end, p.base) && !includes(p.base, *origin)) {
+    if (origin != nullptr && began_at(f->end, p.base) && !includes(p.base, *origin)) {
         p.base = *origin;
     }
     return p;

@@ -4,7 +4,7 @@
 #include "question.h"
 
 /* Pacemaker supports no more nodes in a cluster. */
-#define RECORDS_MAX 32
+constexpr int RECORDS_MAX = 32;
 
 struct records {
     struct promotion own;
@@ -18,19 +18,19 @@ read_records(struct facts *f, struct records *r)
     static const char *const roles[] = {[CLUSTER_ROLE_UNKNOWN] = "unknown",
                                         [CLUSTER_ROLE_STANDBY] = "standby",
                                         [CLUSTER_ROLE_ACTIVE] = "active",
-                                        NULL};
+                                        nullptr};
     OCF_FREE char *lines = must_have(strdup(fact_text(f, "others")));
     size_t n = 0;
 
     /* A damaged file must not hold up a failover, so it counts as missing. */
     if (!promotion_parse(fact_text(f, "own"), &f->memory, &r->own)) {
-        r->own = (struct promotion){0};
+        r->own = (struct promotion){};
     }
-    for (char *rest = lines; rest != NULL && n < RECORDS_MAX; n++) {
+    for (char *rest = lines; rest != nullptr && n < RECORDS_MAX; n++) {
         char *line = strsep(&rest, "\n");
 
         (void)strsep(&line, " ");
-        r->others[n] = to_promotion(f, "others", line == NULL ? "" : line);
+        r->others[n] = to_promotion(f, "others", line == nullptr ? "" : line);
     }
     r->facts = (struct record_facts){.self = fact_text(f, "self"),
                                      .end = fact_position(f, "end"),
@@ -44,7 +44,7 @@ read_records(struct facts *f, struct records *r)
 static void
 ask_review_record(struct facts *f, struct buf *ret)
 {
-    struct records r = {0};
+    struct records r = {};
 
     read_records(f, &r);
     const struct promotion p = review_record(&r.facts);
@@ -55,7 +55,7 @@ ask_review_record(struct facts *f, struct buf *ret)
 static void
 ask_record_promotion(struct facts *f, struct buf *ret)
 {
-    struct records r = {0};
+    struct records r = {};
 
     read_records(f, &r);
     const struct promotion p = record_promotion(&r.facts, fact_number(f, "now"));
@@ -80,5 +80,5 @@ const struct question promotion_questions[] = {
     {"shared-end", ask_shared_end},
     {"review-record", ask_review_record},
     {"record-promotion", ask_record_promotion},
-    {0},
+    {},
 };

@@ -5,7 +5,7 @@
 
 #include <stdio.h>
 
-#define WORDS_MAX 256
+constexpr int WORDS_MAX = 256;
 
 void
 fact_reject(struct facts *f, const char *name, const char *value, const char *allowed)
@@ -19,12 +19,12 @@ fact_at(const struct facts *f, const char *name, size_t index)
 {
     size_t len = strlen(name);
 
-    for (char *const *a = f->arguments; *a != NULL; a++) {
+    for (char *const *a = f->arguments; *a != nullptr; a++) {
         if (strncmp(*a, name, len) == 0 && (*a)[len] == '=' && index-- == 0) {
             return *a + len + 1;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 const char *
@@ -32,7 +32,7 @@ fact_text(struct facts *f, const char *name)
 {
     const char *value = fact_at(f, name, 0);
 
-    if (value == NULL) {
+    if (value == nullptr) {
         (void)fprintf(stderr, "decide: the fact %s is missing\n", name);
         f->is_wrong = true;
         return "";
@@ -46,7 +46,7 @@ fact_word(struct facts *f, const char *name, const char *const *words)
     const char *value = fact_text(f, name);
     OCF_BUF struct buf allowed = BUF_INIT(WORDS_MAX);
 
-    for (unsigned i = 0; words[i] != NULL; i++) {
+    for (unsigned i = 0; words[i] != nullptr; i++) {
         if (strcmp(value, words[i]) == 0) {
             return i;
         }
@@ -59,7 +59,7 @@ fact_word(struct facts *f, const char *name, const char *const *words)
 bool
 fact_flag(struct facts *f, const char *name)
 {
-    static const char *const words[] = {"no", "yes", NULL};
+    static const char *const words[] = {"no", "yes", nullptr};
 
     return fact_word(f, name, words) == 1;
 }
@@ -68,7 +68,7 @@ enum answer
 fact_answer(struct facts *f, const char *name)
 {
     static const char *const words[] = {
-        [ANSWER_UNKNOWN] = "unknown", [ANSWER_NO] = "no", [ANSWER_YES] = "yes", NULL};
+        [ANSWER_UNKNOWN] = "unknown", [ANSWER_NO] = "no", [ANSWER_YES] = "yes", nullptr};
 
     return (enum answer)fact_word(f, name, words);
 }
@@ -93,7 +93,7 @@ fact_position(struct facts *f, const char *name)
 struct position
 to_position(struct facts *f, const char *name, const char *text)
 {
-    struct position p = {0};
+    struct position p = {};
 
     if (!position_parse(text, &f->memory, &p)) {
         fact_reject(f, name, text, "a position such as 00000002-0000000003000148");
@@ -104,7 +104,7 @@ to_position(struct facts *f, const char *name, const char *text)
 struct promotion
 to_promotion(struct facts *f, const char *name, const char *text)
 {
-    struct promotion p = {0};
+    struct promotion p = {};
 
     if (!promotion_parse(text, &f->memory, &p)) {
         fact_reject(f, name, text,

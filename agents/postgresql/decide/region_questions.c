@@ -162,5 +162,5 @@ const struct question region_questions[] = {
     {"base-of-grant", ask_base_of_grant},   {"may-release", ask_may_release},
     {"may-serve", ask_may_serve},           {"may-follow-source", ask_may_follow_source},
     {"may-discard", ask_may_discard},       {"may-found", ask_may_found},
-    {"complete-until", ask_complete_until}, {0},
+    {"complete-until", ask_complete_until}, {},
 };

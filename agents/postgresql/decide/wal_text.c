@@ -6,11 +6,11 @@
 
 #include <inttypes.h>
 
-#define TIMELINE_DIGITS 8
-#define LSN_DIGITS      16
+constexpr int TIMELINE_DIGITS = 8;
+constexpr int LSN_DIGITS = 16;
 
 /* A record is an attribute, so it must not grow with each promotion. */
-#define TIMELINES_KEPT 16
+constexpr int TIMELINES_KEPT = 16;
 
 static const char *const states[] = {[RECORD_VALID] = "valid",
                                      [RECORD_SUPERSEDED] = "superseded",
@@ -35,7 +35,7 @@ keep(struct wal_memory **memory, void *block)
 void
 wal_memory_free(struct wal_memory *memory)
 {
-    while (memory != NULL) {
+    while (memory != nullptr) {
         struct wal_memory *next = memory->next;
 
         free(memory->block);
@@ -47,7 +47,8 @@ wal_memory_free(struct wal_memory *memory)
 static bool
 parse_hex(const char *text, size_t n_digits, uint64_t *ret)
 {
-    if (text == NULL || strlen(text) != n_digits || strspn(text, "0123456789ABCDEF") != n_digits) {
+    if (text == nullptr || strlen(text) != n_digits ||
+        strspn(text, "0123456789ABCDEF") != n_digits) {
         return false;
     }
     *ret = 0;
@@ -67,21 +68,21 @@ parse_place(char *text, struct position *ret)
         return false;
     }
     ret->timeline = (uint32_t)timeline;
-    return text == NULL || parse_number(text, &ret->epoch);
+    return text == nullptr || parse_number(text, &ret->epoch);
 }
 
 bool
 position_parse(const char *text, struct wal_memory **memory, struct position *ret)
 {
     OCF_FREE char *copy = must_have(strdup(text));
-    struct position first = {0};
+    struct position first = {};
     struct position *p = &first;
 
-    for (char *rest = text[0] == '\0' ? NULL : copy; rest != NULL;) {
+    for (char *rest = text[0] == '\0' ? nullptr : copy; rest != nullptr;) {
         if (!parse_place(strsep(&rest, "/"), p)) {
             return false;
         }
-        if (rest != NULL) {
+        if (rest != nullptr) {
             struct position *origin = keep(memory, NEW(struct position, 1));
 
             p->origin = origin;
@@ -104,7 +105,7 @@ promotion_parse(const char *text, struct wal_memory **memory, struct promotion *
         p.state = strcmp(state, states[s]) == 0 ? s : p.state;
     }
     if (text[0] != '\0' &&
-        (p.state == RECORD_MISSING || rest == NULL || !parse_number(epoch, &p.epoch) ||
+        (p.state == RECORD_MISSING || rest == nullptr || !parse_number(epoch, &p.epoch) ||
          !position_parse(rest, memory, &p.base))) {
         return false;
     }
@@ -129,7 +130,7 @@ promotion_format(struct buf *b, const struct promotion *p)
         return;
     }
     buf_addf(b, "%s:%" PRIu64 ":%s:", states[p->state], p->epoch, p->node);
-    for (size_t i = 0; i < TIMELINES_KEPT && place != NULL; i++, place = place->origin) {
+    for (size_t i = 0; i < TIMELINES_KEPT && place != nullptr; i++, place = place->origin) {
         buf_adds(b, i == 0 ? "" : "/");
         position_format(b, *place);
         if (place->epoch != 0) {

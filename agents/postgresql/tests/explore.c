@@ -5,7 +5,7 @@
 
 #include <stdio.h>
 
-#define FIRST_CAPACITY 1024
+constexpr int FIRST_CAPACITY = 1024;
 
 struct origin {
     const char *event;
@@ -92,7 +92,7 @@ void
 explore_event(struct search *s, const void *world, const char *event, int node, uint32_t violated)
 {
     const struct origin origin = {.event = event, .parent = s->current, .node = node};
-    uint32_t *slot = NULL;
+    uint32_t *slot = nullptr;
 
     if (violated != 0) {
         for (unsigned i = 0; i < PROPERTIES_MAX; i++) {

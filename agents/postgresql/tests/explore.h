@@ -7,7 +7,7 @@
 /* Tries every order of a model's events, breadth first, so each story that it prints is a shortest.
  */
 
-#define PROPERTIES_MAX 32
+constexpr int PROPERTIES_MAX = 32;
 
 struct search;
 

@@ -56,7 +56,7 @@ struct position
 wal_position(const struct wal *w, record_set records)
 {
     if (records == 0) {
-        return (struct position){0};
+        return (struct position){};
     }
     return (struct position){.timeline = w->timelines[31 - __builtin_clz(records)],
                              .lsn = count(records)};
@@ -228,7 +228,7 @@ wal_shared_end(const struct wal *w, record_set ours, record_set theirs, bool rea
         shared_end(with_ancestry(w, theirs, origins[0]), with_ancestry(w, ours, origins[1]));
 
     if (reads_record && wal_position(w, ours & theirs).timeline != end.timeline) {
-        return (struct position){0};
+        return (struct position){};
     }
     return (struct position){.timeline = end.timeline, .lsn = end.lsn};
 }

@@ -7,8 +7,8 @@
 #include "../decide/nodes.h"
 #include "explore.h"
 
-#define WAL_RECORDS_MAX 16
-#define WAL_EPOCHS_MAX  10
+constexpr int WAL_RECORDS_MAX = 16;
+constexpr int WAL_EPOCHS_MAX = 10;
 
 /* A bit for each record, in the order of writing. Properties compare sets, and never positions. */
 typedef uint16_t record_set;
@@ -27,10 +27,7 @@ struct marks {
     bool has_written;
 };
 
-#define MARKS_FIRST(node)                                                                          \
-    {                                                                                              \
-        .state = RECORD_VALID, .has_written = (node) == 0                                          \
-    }
+#define MARKS_FIRST(node) {.state = RECORD_VALID, .has_written = (node) == 0}
 
 struct wal {
     struct wal_promotion promotions[WAL_EPOCHS_MAX];
@@ -42,10 +39,7 @@ struct wal {
     uint16_t last_epoch;
 };
 
-#define WAL_FIRST                                                                                  \
-    {                                                                                              \
-        .timelines = {1}, .all = 1                                                                 \
-    }
+#define WAL_FIRST {.timelines = {1}, .all = 1}
 
 enum {
     NODES_TWO_ACTIVE = 1 << 0,

@@ -84,19 +84,14 @@ old_discard(const struct discard_facts *f)
 }
 
 /* It looked for a login that succeeds, and each set-up has a new password. */
-static bool
-old_found(enum answer has_server, enum answer leads_elsewhere)
+static bool old_found(enum answer, enum answer)
 {
-    (void)has_server;
-    (void)leads_elsewhere;
     return true;
 }
 
 static uint64_t
-old_complete_until(bool is_remote_copy, uint64_t written_s, uint64_t certain_s)
+old_complete_until(bool, uint64_t written_s, uint64_t)
 {
-    (void)is_remote_copy;
-    (void)certain_s;
     return written_s;
 }
 

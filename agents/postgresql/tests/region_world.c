@@ -101,7 +101,7 @@ record_of(const struct region_world *w, int node, struct position origins[WORLD_
     held = review_record(&f);
     if (is_stray(&held) && w->grants[n->lineage].base == n->record) {
         held = record_promotion(&f, WORLD_RECORDS);
-        held.base.origin = NULL;
+        held.base.origin = nullptr;
     }
     return held;
 }
@@ -151,7 +151,7 @@ world_shared_end(const struct region_world *w, int node, int source)
 
     /* The first record of a stray timeline has another time; see begins_alike() of rejoin.sh. */
     if (own->is_by_hand && (world_records(w, source) & (1U << own->promotion)) == 0) {
-        return (struct position){0};
+        return (struct position){};
     }
     return (struct position){.timeline = end.timeline, .lsn = end.lsn};
 }

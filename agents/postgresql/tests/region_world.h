@@ -10,9 +10,9 @@
  * of time. Nodes with even numbers are in region 0.
  */
 
-#define WORLD_NODES   4
-#define WORLD_RECORDS 14
-#define WORLD_GRANTS  8
+constexpr int WORLD_NODES = 4;
+constexpr int WORLD_RECORDS = 14;
+constexpr int WORLD_GRANTS = 8;
 
 /* A promotion begins a timeline. Each other record is an acknowledged commit with a heartbeat. */
 struct world_record {

@@ -9,9 +9,9 @@
 #include "../decide/regions.h"
 #include "explore.h"
 
-#define COMMITS_MAX 2
-#define MOVES_MAX   4 /* faults, and commands that change something */
-#define ROUNDS_MAX  8
+constexpr int COMMITS_MAX = 2;
+constexpr int MOVES_MAX = 4; /* faults, and commands that change something */
+constexpr int ROUNDS_MAX = 8;
 
 enum property {
     TWO_PRIMARIES,
@@ -677,17 +677,15 @@ violations(const char *name)
 }
 
 static void
-rules_keep_all_properties(void **state)
+rules_keep_all_properties(void **)
 {
-    (void)state;
     is_version_0_3 = false;
     assert_int_equal(violations("mirror"), 0);
 }
 
 static void
-rules_of_version_0_3_violate_all_but_one(void **state)
+rules_of_version_0_3_violate_all_but_one(void **)
 {
-    (void)state;
     is_version_0_3 = true;
     assert_int_equal(violations("mirror of 0.3.0"),
                      ((1U << N_PROPERTIES) - 1) & ~(1U << TWO_PRIMARIES));
@@ -701,5 +699,5 @@ main(void)
         cmocka_unit_test(rules_of_version_0_3_violate_all_but_one),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

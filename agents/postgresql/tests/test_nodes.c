@@ -4,7 +4,7 @@
 
 #include "../decide/question.h"
 
-#define FACTS_MAX 12
+constexpr int FACTS_MAX = 12;
 
 /* Three positions of a timeline, and a lower LSN of the next one. */
 #define A    "00000001-0000000003000100"
@@ -38,20 +38,20 @@ check(const char *question, const char *const *usual, const struct row *rows, si
         q++;
     }
     for (const struct row *r = rows; r < rows + n_rows; r++) {
-        const char *arguments[2 * FACTS_MAX] = {0};
+        const char *arguments[2 * FACTS_MAX] = {};
         struct facts f = {.arguments = (char *const *)arguments};
         OCF_BUF struct buf verdict = BUF_INIT(1024);
         size_t n = 0;
 
-        for (; n < ARRAY_LEN(r->facts) && r->facts[n] != NULL; n++) {
+        for (; n < ARRAY_LEN(r->facts) && r->facts[n] != nullptr; n++) {
             arguments[n] = r->facts[n];
         }
-        for (size_t i = 0; usual[i] != NULL; i++) {
+        for (size_t i = 0; usual[i] != nullptr; i++) {
             arguments[n + i] = usual[i];
         }
         q->ask(&f, &verdict);
         wal_memory_free(f.memory);
-        if (f.is_wrong != (r->verdict == NULL) ||
+        if (f.is_wrong != (r->verdict == nullptr) ||
             (!f.is_wrong && strcmp(buf_str(&verdict), r->verdict) != 0)) {
             fail_msg("%s: %s", r->name, f.is_wrong ? "rejected" : buf_str(&verdict));
         }
@@ -62,7 +62,7 @@ check(const char *question, const char *const *usual, const struct row *rows, si
     check(question, (const char *const[FACTS_MAX]){__VA_ARGS__}, rows, ARRAY_LEN(rows))
 
 static void
-volume_is_restored_if_a_recorded_id_is_gone(void **state)
+volume_is_restored_if_a_recorded_id_is_gone(void **)
 {
     static const struct row rows[] = {
         {"the same", "no", {"present=vol-a,vol-c"}},
@@ -73,16 +73,15 @@ volume_is_restored_if_a_recorded_id_is_gone(void **state)
         {"no record", "unknown", {"present=vol-a", "recorded="}},
     };
 
-    (void)state;
     CHECK("is-restored", rows, "recorded=vol-a,vol-c");
 }
 
 static void
-rewind_removes_only_unacknowledged_records(void **state)
+rewind_removes_only_unacknowledged_records(void **)
 {
     static const struct row rows[] = {
         {"nothing to remove", "needless", {"end=" B, "alone=yes"}},
-        {"never acknowledged", "yes", {NULL}},
+        {"never acknowledged", "yes", {nullptr}},
         {"two nodes had a record", "no", {"confirmed=" C}},
         {"commits did not wait", "no", {"alone=yes"}},
         {"another history", "no", {"shared=", "confirmed="}},
@@ -90,19 +89,18 @@ rewind_removes_only_unacknowledged_records(void **state)
         {"restored", "after-saving", {"restored=yes"}},
         {"no ids", "yes", {"restored=unknown"}},
         {"a stray", "no", {"end=" B, "record=" STRAY}},
-        {"a truncated position", NULL, {"shared=00000001-"}},
+        {"a truncated position", nullptr, {"shared=00000001-"}},
     };
 
-    (void)state;
     CHECK("may-rewind", rows, "end=" C, "shared=" B, "confirmed=" B, "alone=no", "restored=no",
           "record=");
 }
 
 static void
-one_of_three_is_promoted_only_with_all_commits(void **state)
+one_of_three_is_promoted_only_with_all_commits(void **)
 {
     static const struct row rows[] = {
-        {"the newer of two", "yes " B " n2 n1= n2=" B " n3=" A, {NULL}},
+        {"the newer of two", "yes " B " n2 n1= n2=" B " n3=" A, {nullptr}},
         {"the older of two", "newer n2", {"self=n3"}},
         {"a later timeline", "newer n1", {"positions=n1 " NEXT "\nn2 " B "\nn3 " C}},
         {"a stray is absent",
@@ -118,7 +116,7 @@ one_of_three_is_promoted_only_with_all_commits(void **state)
          "newer n2",
          {"self=n1", "positions=n1 00000002-0000000009000000\nn2 " NEXT,
           "records=n1 " FIRST "\nn2 " FORCED}},
-        {"a damaged record", NULL, {"records=n3 valid:x"}},
+        {"a damaged record", nullptr, {"records=n3 valid:x"}},
         {"alone", "missing n1 n3", {"positions=n2 " B "\nwitness " B}},
         {"without its own position", "missing n1 n2 n3", {"positions="}},
         {"the other has less than it had", "missing n1", {"seen=n2 " SEEN(B)}},
@@ -142,23 +140,22 @@ one_of_three_is_promoted_only_with_all_commits(void **state)
          {"seen=n2 " PROMOTED("n1"), "positions=n2 " NEXT "\nn3 " A}},
         {"forced", "yes " A " n3 n1= n2= n3=" A, {"self=n3", "forced=" A}},
         {"forced at another position", "missing n1", {"seen=", "forced=" A}},
-        {"an unknown node", NULL, {"self=n4"}},
-        {"no nodes", NULL, {"nodes="}},
+        {"an unknown node", nullptr, {"self=n4"}},
+        {"no nodes", nullptr, {"nodes="}},
         {"too many nodes",
-         NULL,
+         nullptr,
          {"nodes=n2 a b c d e f g h i j k l m n o p q r s t u v w x y z 1 2 3 4 5 6"}},
-        {"a damaged position", NULL, {"positions=n2 0/3000100"}},
-        {"a damaged db-seen", NULL, {"seen=n2 " A " - n1=x"}},
-        {"a damaged db-restored", NULL, {"restored=n3 true"}},
+        {"a damaged position", nullptr, {"positions=n2 0/3000100"}},
+        {"a damaged db-seen", nullptr, {"seen=n2 " A " - n1=x"}},
+        {"a damaged db-restored", nullptr, {"restored=n3 true"}},
     };
 
-    (void)state;
     CHECK("may-promote", rows, CLUSTER, "positions=n2 " B "\nn3 " A, "seen=n2 " SEEN(A),
           "restored=", "forced=", "records=");
 }
 
 static void
-active_node_remembers_what_each_standby_had(void **state)
+active_node_remembers_what_each_standby_had(void **)
 {
     static const struct row rows[] = {
         {"none follows", "no", {"positions=backup " C}},
@@ -168,31 +165,29 @@ active_node_remembers_what_each_standby_had(void **state)
          {"positions=n3 " B, "seen=n2 " SEEN(C)}},
     };
 
-    (void)state;
     CHECK("remember-standbys", rows, CLUSTER, "seen=n2 " PROMOTED("n2"));
 }
 
 static void
-standby_follows_only_without_other_records(void **state)
+standby_follows_only_without_other_records(void **)
 {
     static const struct row rows[] = {
         {"seen on the active timeline", "yes", {"seen=n1 " SEEN(A)}},
         {"not seen on it", "unknown", {"seen=n1 " A " - n1=" A " n2= n3=" A}},
         {"an earlier timeline", "unknown", {"seen=n1 " SEEN(NEXT)}},
         {"up to the promotion", "yes", {"end=" A}},
-        {"beyond the promotion", "unknown", {NULL}},
+        {"beyond the promotion", "unknown", {nullptr}},
         {"the active database has all", "yes", {"shared=" B}},
         {"it lacks some", "no", {"shared=" A}},
         {"it has another history", "no", {"shared="}},
         {"a stray", "no", {"shared=" B, "record=" STRAY}},
     };
 
-    (void)state;
     CHECK("may-follow", rows, CLUSTER, "end=" B, "seen=n1 " PROMOTED("n1"), "record=");
 }
 
 static void
-commits_wait_while_the_standby_may_take_over(void **state)
+commits_wait_while_the_standby_may_take_over(void **)
 {
     static const struct row rows[] = {
         {"asynchronous", "none", {"trusted=no", "awaited=no", "streaming=no"}},
@@ -206,10 +201,9 @@ commits_wait_while_the_standby_may_take_over(void **state)
         {"started without a stop", "suspect", {"started=yes"}},
         {"it has less than it had", "suspect", {"flushed=" A}},
         {"stopped or fenced", "gone", {"gone=yes"}},
-        {"an empty answer", NULL, {"trusted="}},
+        {"an empty answer", nullptr, {"trusted="}},
     };
 
-    (void)state;
     CHECK("may-commit-alone", rows, "gone=no", "awaited=yes", "streaming=yes", "trusted=yes",
           "started=no", "overdue=no", "caught-up=unknown", "flushed=" B, "confirmed=" B);
 }
@@ -219,10 +213,10 @@ commits_wait_while_the_standby_may_take_over(void **state)
         "ours-record=", "theirs-record="
 
 static void
-database_is_complete_if_the_other_has_no_more(void **state)
+database_is_complete_if_the_other_has_no_more(void **)
 {
     static const struct row rows[] = {
-        {"both were stopped", "yes yes", {NULL}},
+        {"both were stopped", "yes yes", {nullptr}},
         {"the other has more", "no yes", {"ours=" A " replicated"}},
         {"the other was alone", "no yes", {"theirs=" B " alone"}},
         {"both were alone", "no no", {"ours=" C " alone", "theirs=" B " alone", "still-alone=yes"}},
@@ -232,18 +226,17 @@ database_is_complete_if_the_other_has_no_more(void **state)
         {"both restored", "no no", {"ours-restored=yes", "theirs-restored=yes"}},
         {"no ids", "yes yes", {"ours-restored=unknown", "theirs-restored=unknown"}},
         {"the other is a stray", "unknown no", {"theirs=" NEXT " alone", "theirs-record=" STRAY}},
-        {"a truncated claim", NULL, {"theirs=" B}},
+        {"a truncated claim", nullptr, {"theirs=" B}},
     };
 
-    (void)state;
     CHECK("are-complete", rows, CLAIMS, "still-alone=no");
 }
 
 static void
-resume_refuses_a_database_that_may_lack_commits(void **state)
+resume_refuses_a_database_that_may_lack_commits(void **)
 {
     static const struct row rows[] = {
-        {"the same data", "yes", {NULL}},
+        {"the same data", "yes", {nullptr}},
         {"the other has more", "newer", {"theirs=" C " replicated"}},
         {"the other was alone", "alone", {"theirs=" A " alone"}},
         {"the other is off", "silent", {"theirs="}},
@@ -264,7 +257,6 @@ resume_refuses_a_database_that_may_lack_commits(void **state)
         {"the other was forced", "alone", {"ours=" NEXT " alone", "theirs=" C " alone"}},
     };
 
-    (void)state;
     CHECK("may-resume", rows, CLAIMS, "complete=no");
 }
 
@@ -282,5 +274,5 @@ main(void)
         cmocka_unit_test(resume_refuses_a_database_that_may_lack_commits),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -26,7 +26,7 @@ record(const char *text)
 }
 
 static void
-positions_without_ancestry_are_ordered_by_timeline_and_then_lsn(void **state)
+positions_without_ancestry_are_ordered_by_timeline_and_then_lsn(void **)
 {
     static const char *const ascending[] = {"",
                                             "00000001-0000000003000148",
@@ -35,7 +35,6 @@ positions_without_ancestry_are_ordered_by_timeline_and_then_lsn(void **state)
                                             "00000002-0000000000000028",
                                             "0000000A-0000000000000028"};
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(ascending); i++) {
         for (size_t k = 0; k < ARRAY_LEN(ascending); k++) {
             assert_int_equal(is_later(position(ascending[i]), position(ascending[k])), i > k);
@@ -45,7 +44,7 @@ positions_without_ancestry_are_ordered_by_timeline_and_then_lsn(void **state)
 }
 
 static void
-later_position_includes_only_its_ancestors(void **state)
+later_position_includes_only_its_ancestors(void **)
 {
     static const struct {
         const char *name, *later, *earlier;
@@ -63,7 +62,6 @@ later_position_includes_only_its_ancestors(void **state)
          AT(3, 900) "@7/" AT(2, 350) "@6/" AT(1, 300), false},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         const struct position a = position(cases[i].later);
         const struct position b = position(cases[i].earlier);
@@ -82,7 +80,7 @@ later_position_includes_only_its_ancestors(void **state)
 #define STRAY    "stray:0:n1:"
 
 static void
-review_accepts_only_what_a_record_explains(void **state)
+review_accepts_only_what_a_record_explains(void **)
 {
     static const struct {
         const char *name, *own, *end;
@@ -117,7 +115,6 @@ review_accepts_only_what_a_record_explains(void **state)
          "valid:0:n1:" CHILD},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         const struct promotion own = record(cases[i].own);
         const struct promotion other = record(cases[i].other);
@@ -133,16 +130,15 @@ review_accepts_only_what_a_record_explains(void **state)
 }
 
 static void
-record_does_not_grow_with_the_history(void **state)
+record_does_not_grow_with_the_history(void **)
 {
     static struct position chain[3000];
-    const struct promotion none = {0};
+    const struct promotion none = {};
     OCF_BUF struct buf text = BUF_INIT(1024);
 
-    (void)state;
     for (uint32_t i = 1; i < ARRAY_LEN(chain); i++) {
-        chain[i] =
-            (struct position){i, i * UINT64_C(100), 1799400000 + i, i > 1 ? &chain[i - 1] : NULL};
+        chain[i] = (struct position){i, i * UINT64_C(100), 1799400000 + i,
+                                     i > 1 ? &chain[i - 1] : nullptr};
     }
     const struct record_facts f = {.self = "n1", .end = chain[ARRAY_LEN(chain) - 1], .own = &none};
     struct promotion p = record_promotion(&f, 1799500000);
@@ -153,7 +149,7 @@ record_does_not_grow_with_the_history(void **state)
 }
 
 static void
-malformed_text_is_refused(void **state)
+malformed_text_is_refused(void **)
 {
     static const char *const positions[] = {"00000001",    "00000001-",         "00000001-03000148",
                                             "0/3000148",   AT(1, 200) " alone", AT(2, 200) "/",
@@ -163,7 +159,6 @@ malformed_text_is_refused(void **state)
     struct position p;
     struct promotion r;
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(positions); i++) {
         assert_false(position_parse(positions[i], &memory, &p));
     }
@@ -182,7 +177,7 @@ main(void)
         cmocka_unit_test(record_does_not_grow_with_the_history),
         cmocka_unit_test(malformed_text_is_refused),
     };
-    int n_failed = cmocka_run_group_tests(tests, NULL, NULL);
+    int n_failed = cmocka_run_group_tests(tests, nullptr, nullptr);
 
     wal_memory_free(memory);
     return n_failed;

@@ -4,7 +4,7 @@
 #include "../decide/regions.h"
 
 static void
-force_overrides_only_silence_and_a_known_loss(void **state)
+force_overrides_only_silence_and_a_known_loss(void **)
 {
     static const struct {
         enum standing remote, sibling;
@@ -22,7 +22,6 @@ force_overrides_only_silence_and_a_known_loss(void **state)
         {STANDING_COVERED, STANDING_ACTIVE, TAKEOVER_NO_SIBLING, TAKEOVER_NO_SIBLING},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct takeover_facts f = {false, true, cases[i].remote, cases[i].sibling};
 
@@ -35,7 +34,7 @@ force_overrides_only_silence_and_a_known_loss(void **state)
 }
 
 static void
-release_needs_a_takeover_that_can_follow(void **state)
+release_needs_a_takeover_that_can_follow(void **)
 {
     static const struct {
         struct release_facts facts;
@@ -48,14 +47,13 @@ release_needs_a_takeover_that_can_follow(void **state)
         {{.is_forced = true, .replicates = true, .all_answer = true}, RELEASE_NO_CLUSTER},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         assert_int_equal(may_release(&cases[i].facts), cases[i].verdict);
     }
 }
 
 static void
-only_evidence_of_a_later_grant_forbids_serving(void **state)
+only_evidence_of_a_later_grant_forbids_serving(void **)
 {
     static const struct {
         struct serving_facts facts;
@@ -69,16 +67,14 @@ only_evidence_of_a_later_grant_forbids_serving(void **state)
         {{.clients_left = ANSWER_UNKNOWN}, ANSWER_UNKNOWN},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         assert_int_equal(may_serve(&cases[i].facts), cases[i].verdict);
     }
 }
 
 static void
-epoch_rises_even_if_the_clock_is_behind(void **state)
+epoch_rises_even_if_the_clock_is_behind(void **)
 {
-    (void)state;
     assert_int_equal(next_epoch(100, 200), 200);
     assert_int_equal(next_epoch(200, 200), 201);
     assert_int_equal(next_epoch(300, 200), 301);
@@ -94,5 +90,5 @@ main(void)
         cmocka_unit_test(epoch_rises_even_if_the_clock_is_behind),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

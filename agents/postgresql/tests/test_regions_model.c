@@ -253,7 +253,7 @@ static void
 promote(struct region_world *w, int n)
 {
     uint8_t grant = REGION(w, n)->ticket;
-    struct world_record *r = NULL;
+    struct world_record *r = nullptr;
 
     if (w->nodes[n].role != NODE_STANDBY || grant == 0 || world_primary(w, n % 2) >= 0 ||
         w->nodes[n].record < tip_of(w, grant) ||
@@ -596,10 +596,7 @@ judge_status(const struct region_world *w)
 /* --- the search ------------------------------------------------------------------------------- */
 
 /* An event that asks others has a name for each kind of conditions. */
-#define ASKING(name)                                                                               \
-    {                                                                                              \
-        name, name " while nodes are silent", name " while nodes and AWS are silent"               \
-    }
+#define ASKING(name) {name, name " while nodes are silent", name " while nodes and AWS are silent"}
 
 static const struct event {
     const char *names[3];
@@ -645,13 +642,13 @@ expand(struct search *s, const void *world)
 
     for (const struct event *e = events; e < events + ARRAY_LEN(events); e++) {
         for (int n = 0; n < w->n_nodes; n++) {
-            uint8_t others = e->names[1] == NULL ? 0 : ((1U << w->n_nodes) - 1) & ~(1U << n);
+            uint8_t others = e->names[1] == nullptr ? 0 : ((1U << w->n_nodes) - 1) & ~(1U << n);
 
             try_event(s, w, e, n, (struct world_conditions){0, false, e->is_in_maintenance});
             for (uint8_t silent = others; silent != 0; silent = (silent - 1) & others) {
                 try_event(s, w, e, n, (struct world_conditions){silent, false, false});
             }
-            if (e->names[2] != NULL) {
+            if (e->names[2] != nullptr) {
                 try_event(s, w, e, n, (struct world_conditions){others, true, false});
             }
         }
@@ -693,11 +690,10 @@ begin_with_dba(uint8_t n_nodes, uint8_t grants)
 }
 
 static void
-present_rules_keep_all_properties(void **state)
+present_rules_keep_all_properties(void **)
 {
     const struct region_rules *now = &region_rules_now;
 
-    (void)state;
     assert_int_equal(search("one node each, a fault", now, begin(2, 2, 2, 1)), 0);
     assert_int_equal(search("one node each, three grants", now, begin(2, 3, 1, 0)), 0);
     assert_int_equal(search("two nodes each, a commit", now, begin(4, 1, 1, 0)), 0);
@@ -708,35 +704,32 @@ present_rules_keep_all_properties(void **state)
 }
 
 static void
-order_of_0_4_0_lets_a_copy_that_was_promoted_by_hand_win(void **state)
+order_of_0_4_0_lets_a_copy_that_was_promoted_by_hand_win(void **)
 {
     struct region_world w = begin_with_dba(2, 1);
 
-    (void)state;
     w.has_records = false;
     assert_true(search("a DBA, and the order of 0.4.0", &region_rules_now, w) & BIT(LOST_COMMIT));
 }
 
 static void
-rules_of_0_3_0_show_their_known_faults(void **state)
+rules_of_0_3_0_show_their_known_faults(void **)
 {
     const struct region_rules *old = &region_rules_0_3_0;
     uint32_t known = BIT(LOST_COMMIT) | BIT(RETURNED) | BIT(OVERRIDDEN) | BIT(ACTS_LATER) |
                      BIT(WRONG_TIME) | BIT(ERASED);
 
-    (void)state;
     assert_int_equal(search("0.3.0", old, begin(2, 2, 2, 0)) & known, known);
     assert_true(search("set-up of 0.3.0", old, before_second_region()) & BIT(EMPTY));
 }
 
 /* With all rules of that version, shorter stories hide these two. */
 static void
-single_rules_of_0_3_0_show_their_faults(void **state)
+single_rules_of_0_3_0_show_their_faults(void **)
 {
     struct region_rules late = region_rules_now;
     struct region_rules prefix = region_rules_now;
 
-    (void)state;
     late.asks_before_promotion = false;
     assert_true(search("asked after the promotion", &late, begin(2, 1, 0, 1)) & BIT(RETURNED));
     prefix.standing = region_rules_0_3_0.standing;
@@ -754,5 +747,5 @@ main(void)
         cmocka_unit_test(single_rules_of_0_3_0_show_their_faults),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -8,8 +8,8 @@
 
 #include "nodes_model.h"
 
-#define N    3
-#define NONE (-1)
+constexpr int N = 3;
+constexpr int NONE = -1;
 
 enum state { OFF, STOPPED, STANDBY, ACTIVE, PROMOTED_BY_HAND };
 
@@ -126,7 +126,7 @@ read_attributes(const struct world *w, struct member *members)
 
     for (int i = 0; i < N; i++) {
         members[i] = (struct member){
-            .end = w->nodes[i].state == STANDBY ? end_of(w, i) : (struct position){0},
+            .end = w->nodes[i].state == STANDBY ? end_of(w, i) : (struct position){},
             .record = wal_record(&w->wal, w->nodes[i].disk.marks),
             .had = from_place(s->had[i]),
             .is_restored = w->nodes[i].is_restored || mutation == RESTORED_ALWAYS};
@@ -196,7 +196,7 @@ watch_standbys(struct world *w, int self)
         if (streams(w, i) && members[i].end.timeline == end_of(w, self).timeline) {
             replayed |= w->nodes[i].disk.records;
         } else {
-            members[i].end = (struct position){0};
+            members[i].end = (struct position){};
         }
     }
     if (!remember_standbys(&m, (size_t)self)) {
@@ -233,7 +233,7 @@ admit_if_following(struct world *w, int i)
 {
     struct member members[N];
     struct membership m = read_attributes(w, members);
-    enum answer verdict = may_follow(&m, (size_t)i, NULL);
+    enum answer verdict = may_follow(&m, (size_t)i, nullptr);
 
     if (verdict == ANSWER_UNKNOWN) {
         struct position shared = shared_with_active(w, i);
@@ -516,7 +516,7 @@ interrupt_repair(struct world *w, int i)
         !spend(&w->left.faults)) {
         return false;
     }
-    w->nodes[i].disk = (struct disk){0};
+    w->nodes[i].disk = (struct disk){};
     return true;
 }
 
@@ -525,7 +525,7 @@ static bool
 take_snapshot(struct world *w, int i)
 {
     for (int k = 0; k < N; k++) {
-        w->nodes[k].snapshot = k == i ? w->nodes[i].disk : (struct disk){0};
+        w->nodes[k].snapshot = k == i ? w->nodes[i].disk : (struct disk){};
     }
     return i < 2 && spend(&w->left.snapshots);
 }
@@ -541,7 +541,7 @@ restore(struct world *w, int i)
     w->nodes[i].is_restored = mutation != NO_VOLUME_IDS;
     forget_destroyed_commits(w);
     for (int k = 0; k < N && w->left.restores == 0; k++) {
-        w->nodes[k].snapshot = (struct disk){0};
+        w->nodes[k].snapshot = (struct disk){};
     }
     return true;
 }
@@ -666,7 +666,7 @@ static const struct budget dba_writes = {.commits = 1, .faults = 1, .by_hand = 2
 static const struct budget dba_forces = {.commits = 1, .faults = 1, .forces = 1, .by_hand = 1};
 
 static void
-three_nodes_violate_no_property(void **state)
+three_nodes_violate_no_property(void **)
 {
     const struct nodes_run runs[] = {
         {.name = "three nodes, faults", .budget = faults},
@@ -681,7 +681,6 @@ three_nodes_violate_no_property(void **state)
     };
     uint32_t violated = 0;
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(runs); i++) {
         violated |= search(&runs[i]);
     }
@@ -689,7 +688,7 @@ three_nodes_violate_no_property(void **state)
 }
 
 static void
-each_mutation_violates_its_property(void **state)
+each_mutation_violates_its_property(void **)
 {
     const struct nodes_run runs[] = {
         {"without fencing", cut, NO_FENCING, NODES_TWO_ACTIVE},
@@ -705,7 +704,6 @@ each_mutation_violates_its_property(void **state)
         {"with --force, and the order of 0.4.0", given_up, NO_RECORDS, NODES_DIVERGED_FOLLOWS},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(runs); i++) {
         assert_int_equal(search(&runs[i]) & runs[i].violates, runs[i].violates);
     }
@@ -719,5 +717,5 @@ main(void)
         cmocka_unit_test(each_mutation_violates_its_property),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

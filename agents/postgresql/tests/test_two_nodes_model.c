@@ -7,7 +7,7 @@
 
 #include "nodes_model.h"
 
-#define NONE (-1)
+constexpr int NONE = -1;
 
 enum state { OFF, STOPPED, STANDBY, ACTIVE, PROMOTED_BY_HAND };
 enum completeness { INCOMPLETE, COMPLETE, RESUMED };
@@ -597,7 +597,7 @@ lose_power(struct world *w, int i)
     if (is(w, i, OFF) || !spend(&w->left.faults)) {
         return false;
     }
-    w->nodes[i].memory = (struct memory){0};
+    w->nodes[i].memory = (struct memory){};
     w->is_cut = false;
     return true;
 }
@@ -673,7 +673,7 @@ restore(struct world *w, int i)
     w->nodes[i].is_restored = mutation != NO_VOLUME_IDS;
     w->wal.acknowledged &= w->nodes[0].disk.records | w->nodes[1].disk.records;
     if (w->left.restores == 0) {
-        w->nodes[0].snapshot = w->nodes[1].snapshot = (struct disk){0};
+        w->nodes[0].snapshot = w->nodes[1].snapshot = (struct disk){};
     }
     return true;
 }
@@ -818,7 +818,7 @@ static const struct budget dba = {
 static const struct budget dba_forces = {.commits = 1, .faults = 1, .forces = 1, .by_hand = 1};
 
 static void
-two_nodes_violate_no_property(void **state)
+two_nodes_violate_no_property(void **)
 {
     const struct nodes_run runs[] = {
         {.name = "two nodes, faults", .budget = faults},
@@ -830,7 +830,6 @@ two_nodes_violate_no_property(void **state)
     };
     uint32_t violated = 0;
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(runs); i++) {
         violated |= search(&runs[i]);
     }
@@ -838,7 +837,7 @@ two_nodes_violate_no_property(void **state)
 }
 
 static void
-each_mutation_violates_its_property(void **state)
+each_mutation_violates_its_property(void **)
 {
     const struct nodes_run runs[] = {
         {"without fencing", faults, NO_FENCING, NODES_TWO_ACTIVE},
@@ -856,7 +855,6 @@ each_mutation_violates_its_property(void **state)
     };
     uint32_t missed = 0;
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(runs); i++) {
         missed |= runs[i].violates & ~search(&runs[i]);
     }
@@ -871,5 +869,5 @@ main(void)
         cmocka_unit_test(each_mutation_violates_its_property),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -2,6 +2,7 @@
 #include "tests/fake_instance.h"
 
 #include "../route_tables.h"
+#include "ocf/link.h"
 
 #define OURS  FAKE_ENI
 #define OTHER "eni-00000000"
@@ -60,7 +61,7 @@ look(struct fake *f, struct ocf_ctx *ctx, const char *tables, struct err *why)
 {
     size_t before = fake_count(f, "Action=");
 
-    *why = (struct err){0};
+    *why = (struct err){};
     FAKE_SCRIPT(f,
                 {.body = p.route_tables.n > 0 ? "RouteTableId.2=" B : "Filter.1.Value.1=" FAKE_VPC,
                  .status = 200,
@@ -87,7 +88,7 @@ route_tables_show_the_state_and_what_to_write(void **state)
         const char *reason;
         const char *writes[4];
     } cases[] = {
-        {0, TABLES(TABLE(A, TO(OURS)) TABLE(B, TO(OURS))), OCF_ACTIVE, "", {NULL}},
+        {0, TABLES(TABLE(A, TO(OURS)) TABLE(B, TO(OURS))), OCF_ACTIVE, "", {nullptr}},
         {0,
          TABLES(TABLE(A, TO(OTHER))),
          OCF_ELSEWHERE,
@@ -123,33 +124,33 @@ route_tables_show_the_state_and_what_to_write(void **state)
          TABLES(TABLE(A, ROUTE("destinationCidrBlock", "10.1.0.0/24", OTHER, "active") TO(OURS))),
          OCF_ACTIVE,
          "",
-         {NULL}},
+         {nullptr}},
         {0,
          TABLES(""),
          OCF_INACTIVE,
          "the VPC has no route to " V4 "; create the route to this node",
-         {NULL}},
+         {nullptr}},
         {CREATES,
          TABLES(""),
          OCF_INACTIVE,
          "the VPC has no route to " V4 "; create the route to this node",
-         {NULL}},
+         {nullptr}},
         {WITH_V6,
          TABLES(TABLE(A, TO(OURS))),
          OCF_DEGRADED,
          "the VPC has no route to " V6 "; create the route to this node",
-         {NULL}},
-        {WITH_V6, TABLES(TABLE(A, TO(OURS)) TABLE(B, TO6(OURS))), OCF_ACTIVE, "", {NULL}},
+         {nullptr}},
+        {WITH_V6, TABLES(TABLE(A, TO(OURS)) TABLE(B, TO6(OURS))), OCF_ACTIVE, "", {nullptr}},
         {NAMES_A_B,
          TABLES(TABLE(A, TO(OURS)) TABLE(B, "")),
          OCF_DEGRADED,
          B " has no route to " V4 "; create the route to this node",
-         {NULL}},
+         {nullptr}},
         {NAMES_A_B,
          TABLES(TABLE(A, "") TABLE(B, "")),
          OCF_INACTIVE,
          A " has no route to " V4 " (and 1 more problem); create the route to this node",
-         {NULL}},
+         {nullptr}},
         {NAMES_A_B | WITH_V6 | CREATES,
          TABLES(TABLE(A, TO(OTHER)) TABLE(B, "")),
          OCF_ELSEWHERE,
@@ -159,18 +160,19 @@ route_tables_show_the_state_and_what_to_write(void **state)
     struct fake *f = *state;
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct err e = {0};
+        struct err e = {};
         FAKE_INSTANCE ctx;
 
         print_message("  case %zu\n", i);
         begin(f, &ctx, cases[i].options);
         assert_int_equal(look(f, &ctx, cases[i].tables, &e), cases[i].state);
         assert_string_equal(MESSAGE(&e), cases[i].reason);
-        for (size_t k = 0; k < 4 && cases[i].writes[k] != NULL; k++) {
+        for (size_t k = 0; k < 4 && cases[i].writes[k] != nullptr; k++) {
             FAKE_SCRIPT(f, {.body = cases[i].writes[k], .status = 200, .answer = FINE});
         }
-        assert_int_equal(link_take(&ctx, false, &e),
-                         cases[i].writes[0] == NULL ? OCF_ACQUIRE_NOTHING : OCF_ACQUIRE_ACCEPTED);
+        assert_int_equal(link_take(&ctx, false, &e), cases[i].writes[0] == nullptr
+                                                         ? OCF_ACQUIRE_NOTHING
+                                                         : OCF_ACQUIRE_ACCEPTED);
     }
 }
 
@@ -179,7 +181,7 @@ static void
 route_tables_miss_a_table_that_has_lost_its_route(void **state)
 {
     struct fake *f = *state;
-    struct err e = {0};
+    struct err e = {};
     FAKE_INSTANCE ctx;
 
     begin(f, &ctx, 0);
@@ -204,7 +206,7 @@ static void
 route_tables_named_table_that_does_not_exist_stops_no_service(void **state)
 {
     struct fake *f = *state;
-    struct err e = {0};
+    struct err e = {};
     FAKE_INSTANCE ctx;
 
     begin(f, &ctx, NAMES_A_B);
@@ -237,12 +239,12 @@ route_tables_check_gives_the_command_for_a_missing_route(void **state)
          "no route to " V6 " in any route table of the VPC" COMMAND("RTB", "ipv6-cidr-block " V6)},
         {NAMES_A_B, TABLES(TABLE(A, TO(OURS)) TABLE(B, "")),
          "no route to " V4 " in " B COMMAND(B, "cidr-block " V4)},
-        {NAMES_A_B | CREATES, TABLES(TABLE(A, TO(OURS)) TABLE(B, "")), NULL},
+        {NAMES_A_B | CREATES, TABLES(TABLE(A, TO(OURS)) TABLE(B, "")), nullptr},
     };
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct fake_instance_stderr caught;
-        struct err e = {0};
+        struct err e = {};
         FAKE_INSTANCE ctx;
 
         begin(*state, &ctx, cases[i].options);
@@ -250,8 +252,8 @@ route_tables_check_gives_the_command_for_a_missing_route(void **state)
         fake_instance_stderr_begin(&caught);
         route_tables_preflight(&ctx);
         fake_instance_stderr_end(&caught, told, sizeof(told));
-        assert_int_equal(route_tables_check(&ctx, &e), cases[i].text == NULL ? 0 : -ERR_PARAM);
-        if (cases[i].text == NULL) {
+        assert_int_equal(route_tables_check(&ctx, &e), cases[i].text == nullptr ? 0 : -ERR_PARAM);
+        if (cases[i].text == nullptr) {
             assert_string_equal(told, "ok: routes: 1 here, 0 elsewhere, 1 to create\n");
             continue;
         }
@@ -271,7 +273,7 @@ route_that_has_gone_since_the_read_is_read_again(void **state)
     struct fake *f = *state;
 
     for (size_t i = 0; i < ARRAY_LEN(answers); i++) {
-        struct err e = {0};
+        struct err e = {};
         FAKE_INSTANCE ctx;
 
         begin(f, &ctx, 0);
@@ -288,7 +290,7 @@ route_dry_run_names_destination_and_table(void **state)
 {
     struct fake *f = *state;
     struct fake_instance_stderr caught;
-    struct err e = {0};
+    struct err e = {};
     FAKE_INSTANCE ctx;
 
     begin(f, &ctx, 0);
@@ -317,5 +319,5 @@ main(void)
 
     /* Do not ask a cluster that runs on this host. */
     (void)setenv("PATH", "/nonexistent", 1);
-    return cmocka_run_group_tests_name("route_tables", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("route_tables", tests, nullptr, nullptr);
 }

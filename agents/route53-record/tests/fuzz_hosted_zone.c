@@ -21,7 +21,7 @@ check_ids(struct ocf_ctx *ctx, struct buf *trace)
 {
     const struct record *r = ctx->params;
     char ids[ZONES_PER_NAME][ROUTE53_ID_MAX];
-    struct err e = {0};
+    struct err e = {};
 
     for (size_t i = 0; i < ZONES_PER_NAME; i++) {
         FUZZ_CHECK(route53_id(r->zones[i].id, ids[i]) && strcmp(r->zones[i].id, ids[i]) == 0);
@@ -39,21 +39,21 @@ fuzz_run(const char *text, size_t len, struct buf *trace)
     struct record r = {.name = NAME, .zone = NAME, .visibility = ZONE_BOTH, .interface = FAKE_LINK};
     const char *rest = text;
     size_t rest_len = len;
-    struct err e = {0};
+    struct err e = {};
     FAKE_INSTANCE ctx;
 
     fuzz_node(&ctx);
     ctx.params = &r;
     FUZZ_CHECK(record_parse_names(&r, &e) == 0);
     for (size_t i = 0; i < ARRAY_LEN(keys); i++) {
-        const char *piece = NULL;
+        const char *piece = nullptr;
         size_t piece_len = 0;
 
         if (fuzz_next_piece(&rest, &rest_len, &piece, &piece_len) && piece_len > 0) {
             cache_put(&ctx.cache, keys[i], piece, piece_len);
         }
     }
-    (void)fuzz_answers(rest == NULL ? "" : rest, rest_len);
+    (void)fuzz_answers(rest == nullptr ? "" : rest, rest_len);
     if (hosted_zone_find(&ctx, false, &e) == 0) {
         check_ids(&ctx, trace);
     } else {

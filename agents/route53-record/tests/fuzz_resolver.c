@@ -47,7 +47,7 @@ fuzz_run(const char *text, size_t len, struct buf *trace)
     message_len = (int)len - 1;
     for (size_t i = 0; i < ARRAY_LEN(families); i++) {
         struct dns_answer list = {.addresses.n = 12345};
-        struct err e = {0};
+        struct err e = {};
         struct addr server;
         int rc = 0;
 

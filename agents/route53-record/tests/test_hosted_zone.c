@@ -11,21 +11,17 @@
 #define OTHERS "vpc-0fedcba9876543210"
 
 #define LISTED(zones)                                                                              \
-    {                                                                                              \
-        .method = "GET", .url = LISTS, .status = 200, .answer = ZONES(zones, COMPLETE)             \
-    }
+    {.method = "GET", .url = LISTS, .status = 200, .answer = ZONES(zones, COMPLETE)}
 /* A private zone, and the VPC that it is associated with. */
 #define IN_VPC(id, vpc)                                                                            \
-    {                                                                                              \
-        .method = "GET", .url = ASKS id, .status = 200,                                            \
-        .answer = "<GetHostedZoneResponse" NS                                                      \
-                  ">" ZONE_OF(id, NAME, "true") "<VPCs><VPC><VPCId>" vpc                           \
-                                                "</VPCId></VPC></VPCs></GetHostedZoneResponse>"    \
-    }
+    {.method = "GET",                                                                              \
+     .url = ASKS id,                                                                               \
+     .status = 200,                                                                                \
+     .answer = "<GetHostedZoneResponse" NS                                                         \
+               ">" ZONE_OF(id, NAME, "true") "<VPCs><VPC><VPCId>" vpc                              \
+                                             "</VPCId></VPC></VPCs></GetHostedZoneResponse>"}
 #define REFUSED(id, status_, code)                                                                 \
-    {                                                                                              \
-        .method = "GET", .url = ASKS id, .status = (status_), .answer = ERROR(code, "m")           \
-    }
+    {.method = "GET", .url = ASKS id, .status = (status_), .answer = ERROR(code, "m")}
 
 #define PRIVATE ZONE_OF("Z1", NAME, "true")
 #define PUBLIC  ZONE_OF("Z2", NAME, "false")
@@ -41,12 +37,12 @@
 static int
 find(struct fake *f, struct record r, bool refresh, char ret[ERR_TEXT_MAX])
 {
-    struct err e = {0};
+    struct err e = {};
     FAKE_INSTANCE ctx;
 
     r.name = NAME;
     r.interface = FAKE_LINK;
-    fake_instance_init(f, &ctx, NULL);
+    fake_instance_init(f, &ctx, nullptr);
     ctx.params = &r;
     assert_int_equal(record_parse_names(&r, &e), 0);
     if (hosted_zone_find(&ctx, refresh, &e) < 0) {
@@ -168,8 +164,8 @@ hosted_zone_find_private_one_by_its_vpc(void **state)
         {{IN_VPC("Z1", OTHERS), IN_VPC("Z3", OTHERS)}, -ERR_PARAM_LOCAL, AMBIGUOUS},
         {{IN_VPC("Z1", FAKE_VPC "0"), IN_VPC("Z3", OTHERS)}, -ERR_PARAM_LOCAL, AMBIGUOUS},
         {{IN_VPC("Z1", FAKE_VPC), IN_VPC("Z3", FAKE_VPC)}, -ERR_PARAM_LOCAL, AMBIGUOUS},
-        {{IN_VPC("Z1", FAKE_VPC), REFUSED("Z3", 403, "AccessDenied")}, -ERR_DENIED, NULL},
-        {{IN_VPC("Z1", OTHERS), REFUSED("Z3", 404, "NoSuchHostedZone")}, -ERR_NOT_FOUND, NULL},
+        {{IN_VPC("Z1", FAKE_VPC), REFUSED("Z3", 403, "AccessDenied")}, -ERR_DENIED, nullptr},
+        {{IN_VPC("Z1", OTHERS), REFUSED("Z3", 404, "NoSuchHostedZone")}, -ERR_NOT_FOUND, nullptr},
     };
     struct fake *f = *state;
 
@@ -181,7 +177,7 @@ hosted_zone_find_private_one_by_its_vpc(void **state)
         FAKE_SCRIPT(f, LISTED(PRIVATE PUBLIC SECOND));
         fake_script(f, cases[i].answers, 2);
         assert_int_equal(find(f, NAMED(ZONE_PRIVATE), is_cached, said), cases[i].rc);
-        assert_true(cases[i].says == NULL || strcmp(said, cases[i].says) == 0);
+        assert_true(cases[i].says == nullptr || strcmp(said, cases[i].says) == 0);
     }
 }
 
@@ -217,7 +213,7 @@ static void
 hosted_zone_find_remembers_by_account(void **state)
 {
     static const struct aws_params accounts[] = {
-        {.client.profile = NULL},
+        {.client.profile = nullptr},
         {.client.role_arn = {.items = {{.arn = "arn:aws:iam::1:role/r"}}, .n = 1}},
         {.client.role_arn = {.items = {{.region = "eu-west-1", .arn = "arn:aws:iam::1:role/r"}},
                              .n = 1}},
@@ -252,5 +248,5 @@ main(void)
         FAKE_TEST(hosted_zone_find_remembers_by_account),
     };
 
-    return cmocka_run_group_tests_name("hosted_zone", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("hosted_zone", tests, nullptr, nullptr);
 }

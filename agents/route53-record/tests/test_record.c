@@ -3,6 +3,7 @@
 #include "tests/route53_answers.h"
 
 #include "../record.h"
+#include "ocf/link.h"
 
 #define NAME       "db.corp.example."
 #define ZONE       "corp.example."
@@ -17,34 +18,26 @@
 #define THEIRS           A("10", "10.0.2.10")
 
 #define FINDS                                                                                      \
-    {                                                                                              \
-        .url = LISTS, .status = 200,                                                               \
-        .answer = ZONES(ZONE_OF("Z1", ZONE, "true") ZONE_OF("Z2", ZONE, "false"), COMPLETE)        \
-    }
+    {.url = LISTS,                                                                                 \
+     .status = 200,                                                                                \
+     .answer = ZONES(ZONE_OF("Z1", ZONE, "true") ZONE_OF("Z2", ZONE, "false"), COMPLETE)}
 #define HAS(id, sets)                                                                              \
-    {                                                                                              \
-        .method = "GET", .url = READS(id), .status = 200, .answer = SETS(sets, COMPLETE)           \
-    }
-#define NO_ZONE(id)                                                                                \
-    {                                                                                              \
-        .url = READS(id), .status = 404, .answer = ERROR("NoSuchHostedZone", "none")               \
-    }
+    {.method = "GET", .url = READS(id), .status = 200, .answer = SETS(sets, COMPLETE)}
+#define NO_ZONE(id) {.url = READS(id), .status = 404, .answer = ERROR("NoSuchHostedZone", "none")}
 #define TAKES(id, body_)                                                                           \
-    {                                                                                              \
-        .method = "POST", .url = WRITES(id), .body = HEAD body_ TAIL, .status = 200,               \
-        .answer = CHANGED("PENDING")                                                               \
-    }
+    {.method = "POST",                                                                             \
+     .url = WRITES(id),                                                                            \
+     .body = HEAD body_ TAIL,                                                                      \
+     .status = 200,                                                                                \
+     .answer = CHANGED("PENDING")}
 #define REFUSES(id, status_, code)                                                                 \
-    {                                                                                              \
-        .method = "POST", .url = WRITES(id), .status = (status_), .answer = ERROR(code, "no")      \
-    }
+    {.method = "POST", .url = WRITES(id), .status = (status_), .answer = ERROR(code, "no")}
 #define TOO_LATE(id) REFUSES(id, 400, "InvalidChangeBatch")
 #define IS(status_)                                                                                \
-    {                                                                                              \
-        .url = ASKS "C123ABC", .status = 200,                                                      \
-        .answer = "<GetChangeResponse><ChangeInfo><Id>/change/C123ABC</Id><Status>" status_        \
-                  "</Status></ChangeInfo></GetChangeResponse>"                                     \
-    }
+    {.url = ASKS "C123ABC",                                                                        \
+     .status = 200,                                                                                \
+     .answer = "<GetChangeResponse><ChangeInfo><Id>/change/C123ABC</Id><Status>" status_           \
+               "</Status></ChangeInfo></GetChangeResponse>"}
 
 /* Set the parameter `value`, such as "10.0.1.10 2001:db8::10". */
 static void
@@ -55,7 +48,7 @@ set_value(struct record *r, const char *text)
     while (strcmp(p->name, "value") != 0) {
         p++;
     }
-    assert_int_equal(param_set(p, text, r, NULL), 0);
+    assert_int_equal(param_set(p, text, r, nullptr), 0);
 }
 
 /* An action of the agent, and the reason of its last result. */
@@ -100,7 +93,7 @@ free_name(struct name **n)
 static enum ocf_state
 look(struct name *n)
 {
-    n->why = (struct err){0};
+    n->why = (struct err){};
     return link_read(&n->ctx, &n->why) < 0 ? OCF_UNKNOWN : link_state(&n->ctx, &n->why);
 }
 
@@ -109,7 +102,7 @@ write_changes(struct name *n)
 {
     enum ocf_acquired result = OCF_ACQUIRE_NOTHING;
 
-    n->why = (struct err){0};
+    n->why = (struct err){};
     result = link_take(&n->ctx, false, &n->why);
     assert_int_equal(result > OCF_ACQUIRE_ACCEPTED, n->why.code < 0);
     return n->why.code;
@@ -133,7 +126,7 @@ script_sets(struct fake *f, const char *url, const char *sets, struct buf *memor
 static void
 script_write(struct fake *f, const char *changes, struct buf *memory)
 {
-    if (changes != NULL) {
+    if (changes != nullptr) {
         buf_addf(memory, HEAD "%s" TAIL, changes);
         FAKE_SCRIPT(f, {.url = WRITES("Z1"),
                         .body = buf_str(memory),
@@ -145,23 +138,23 @@ script_write(struct fake *f, const char *changes, struct buf *memory)
 /* --- parameters ------------------------------------------------------------------------------ */
 
 static void
-record_check_names_what_is_wrong(void **state)
+record_check_names_what_is_wrong(void **)
 {
     static const struct {
         struct record r;
         const char *says; /* NULL: the parameters are accepted */
     } cases[] = {
-        {{.name = "db.corp.example", .zone = "corp.example."}, NULL},
-        {{.name = "corp.example", .zone = "CORP.example", .ttl_ms = 1000}, NULL},
-        {{.name = "x.y", .hosted_zone_id = "/hostedzone/Z1"}, NULL},
-        {{.name = "x.y", .hosted_zone_id = "arn:aws-us-gov:route53:::hostedzone/Z1"}, NULL},
+        {{.name = "db.corp.example", .zone = "corp.example."}, nullptr},
+        {{.name = "corp.example", .zone = "CORP.example", .ttl_ms = 1000}, nullptr},
+        {{.name = "x.y", .hosted_zone_id = "/hostedzone/Z1"}, nullptr},
+        {{.name = "x.y", .hosted_zone_id = "arn:aws-us-gov:route53:::hostedzone/Z1"}, nullptr},
         {{.name = "x.y", .hosted_zone_id = "arn:aws:route53:::change/C1"}, "hosted_zone_id=\"arn:"},
         {{.name = "x.y", .zone = "Z78J0123456789"},
          "zone=\"Z78J0123456789\": allowed is a name like"},
         {{.name = "x.y", .zone = "arn:aws:route53:::hostedzone/Z1"},
          "/Z1\": allowed is a name like"},
-        {{.name = "x.z1", .zone = "Z1"}, NULL},
-        {{.name = NULL, .zone = "y"}, "name is not set"},
+        {{.name = "x.z1", .zone = "Z1"}, nullptr},
+        {{.name = nullptr, .zone = "y"}, "name is not set"},
         {{.name = "a..b", .zone = "b"}, "name=\"a..b\""},
         {{.name = "a.b"}, "set hosted_zone_id or zone, one of them is required"},
         {{.name = "a.b", .zone = "b", .hosted_zone_id = "Z1"}, "not both"},
@@ -174,16 +167,15 @@ record_check_names_what_is_wrong(void **state)
          "delete_on_stop"},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct record r = cases[i].r;
         struct ocf_ctx ctx = {.params = &r};
-        struct err e = {0};
+        struct err e = {};
         int rc = record_check(&ctx, &e);
 
-        assert_int_equal(rc, cases[i].says == NULL ? 0 : -ERR_PARAM);
+        assert_int_equal(rc, cases[i].says == nullptr ? 0 : -ERR_PARAM);
         assert_int_equal(e.code, rc);
-        assert_true(cases[i].says == NULL || strstr(e.text, cases[i].says) != NULL);
+        assert_true(cases[i].says == nullptr || strstr(e.text, cases[i].says) != nullptr);
     }
 }
 
@@ -211,47 +203,50 @@ record_is_compared_and_only_what_differs_is_written(void **state)
         const char *why;
         const char *changes;
     } cases[] = {
-        {"10.0.1.10", NULL, OURS, OCF_ACTIVE, "", NULL},
-        {BOTH, NULL, OURS AAAA("10", "2001:db8:0::10") TEXT, OCF_ACTIVE, "", NULL},
-        {"10.0.1.10", NULL, THEIRS, OCF_ELSEWHERE, A_RECORD "points to 10.0.2.10",
+        {"10.0.1.10", nullptr, OURS, OCF_ACTIVE, "", nullptr},
+        {BOTH, nullptr, OURS AAAA("10", "2001:db8:0::10") TEXT, OCF_ACTIVE, "", nullptr},
+        {"10.0.1.10", nullptr, THEIRS, OCF_ELSEWHERE, A_RECORD "points to 10.0.2.10",
          REPLACES(THEIRS, OURS)},
-        {"10.0.1.10", NULL, A("60", "10.0.1.1"), OCF_ELSEWHERE, A_RECORD "points to 10.0.1.1",
+        {"10.0.1.10", nullptr, A("60", "10.0.1.1"), OCF_ELSEWHERE, A_RECORD "points to 10.0.1.1",
          REPLACES(A("60", "10.0.1.1"), OURS)},
-        {"10.0.1.10", NULL, A("10", "x"), OCF_ELSEWHERE, A_RECORD "points to another value",
+        {"10.0.1.10", nullptr, A("10", "x"), OCF_ELSEWHERE, A_RECORD "points to another value",
          REPLACES(A("10", "x"), OURS)},
-        {"10.0.1.10", NULL, A("60", "10.0.1.10"), OCF_DEGRADED,
+        {"10.0.1.10", nullptr, A("60", "10.0.1.10"), OCF_DEGRADED,
          A_RECORD "has TTL 60s instead of 10s", REPLACES(A("60", "10.0.1.10"), OURS)},
-        {"10.0.1.10", NULL, SET("x." NAME, "A", "", DATA("10", "10.0.1.10")), OCF_INACTIVE,
+        {"10.0.1.10", nullptr, SET("x." NAME, "A", "", DATA("10", "10.0.1.10")), OCF_INACTIVE,
          A_RECORD "does not exist", CREATES(OURS)},
-        {BOTH, NULL, TEXT, OCF_INACTIVE, A_RECORD "does not exist", CREATES(OURS) CREATES(OURS6)},
+        {BOTH, nullptr, TEXT, OCF_INACTIVE, A_RECORD "does not exist",
+         CREATES(OURS) CREATES(OURS6)},
         /* One family of two. */
-        {BOTH, NULL, OURS, OCF_DEGRADED, "AAA" A_RECORD "does not exist", CREATES(OURS6)},
-        {BOTH, NULL, THEIRS OURS6, OCF_DEGRADED, A_RECORD "points to 10.0.2.10",
+        {BOTH, nullptr, OURS, OCF_DEGRADED, "AAA" A_RECORD "does not exist", CREATES(OURS6)},
+        {BOTH, nullptr, THEIRS OURS6, OCF_DEGRADED, A_RECORD "points to 10.0.2.10",
          REPLACES(THEIRS, OURS)},
-        {BOTH, NULL, THEIRS6, OCF_ELSEWHERE, A_RECORD "does not exist",
+        {BOTH, nullptr, THEIRS6, OCF_ELSEWHERE, A_RECORD "does not exist",
          CREATES(OURS) REPLACES(THEIRS6, OURS6)},
         /* A family without a wanted address is left alone. */
-        {"10.0.1.10", NULL, OURS THEIRS6, OCF_ACTIVE, "", NULL},
-        {"10.0.1.10", NULL, OURS ALIAS("AAAA", ""), OCF_ACTIVE, "", NULL},
+        {"10.0.1.10", nullptr, OURS THEIRS6, OCF_ACTIVE, "", nullptr},
+        {"10.0.1.10", nullptr, OURS ALIAS("AAAA", ""), OCF_ACTIVE, "", nullptr},
         /* A member of a routing policy keeps its TTL, and the other members are left alone. */
         {"10.0.1.10", "n1", MEMBER("n1", "10.0.2.1") MEMBER("n2", "10.0.1.10"), OCF_ELSEWHERE,
          A_RECORD "points to 10.0.2.1",
          REPLACES(MEMBER("n1", "10.0.2.1"), MEMBER("n1", "10.0.1.10"))},
         {"10.0.1.10", "n2", MEMBER("n1", "10.0.2.1") MEMBER("n2", "10.0.1.10"), OCF_ACTIVE, "",
-         NULL},
-        {"10.0.1.10", "n1", ALIAS("A", ID("n2")) MEMBER("n1", "10.0.1.10"), OCF_ACTIVE, "", NULL},
+         nullptr},
+        {"10.0.1.10", "n1", ALIAS("A", ID("n2")) MEMBER("n1", "10.0.1.10"), OCF_ACTIVE, "",
+         nullptr},
         /* Records that must not be touched. */
-        {"10.0.1.10", NULL, ALIAS("A", ""), OCF_UNKNOWN, NAME " is an alias", NULL},
-        {"10.0.1.10", "n1", ALIAS("A", ID("n1")), OCF_UNKNOWN, "is an alias", NULL},
-        {"10.0.1.10", NULL, SET(NAME, "CNAME", "", DATA("10", "x")), OCF_UNKNOWN, "is a CNAME",
-         NULL},
+        {"10.0.1.10", nullptr, ALIAS("A", ""), OCF_UNKNOWN, NAME " is an alias", nullptr},
+        {"10.0.1.10", "n1", ALIAS("A", ID("n1")), OCF_UNKNOWN, "is an alias", nullptr},
+        {"10.0.1.10", nullptr, SET(NAME, "CNAME", "", DATA("10", "x")), OCF_UNKNOWN, "is a CNAME",
+         nullptr},
         {"10.0.1.10", "n1", SET(NAME, "CNAME", ID("n1"), DATA("10", "x")), OCF_UNKNOWN,
-         "is a CNAME", NULL},
-        {"10.0.1.10", NULL, MEMBER("n9", "10.0.2.1"), OCF_UNKNOWN, "set set_identifier", NULL},
-        {"10.0.1.10", "n1", THEIRS, OCF_UNKNOWN, NAME " is a simple record", NULL},
-        {"10.0.1.10", "n1", MEMBER("n9", "10.0.2.1"), OCF_UNKNOWN, "has it; create one", NULL},
-        {"10.0.1.10", "n1", TEXT, OCF_UNKNOWN, "has it; create one", NULL},
-        {BOTH, "n1", MEMBER("n1", "10.0.2.1"), OCF_UNKNOWN, "no AAAA record " NAME, NULL},
+         "is a CNAME", nullptr},
+        {"10.0.1.10", nullptr, MEMBER("n9", "10.0.2.1"), OCF_UNKNOWN, "set set_identifier",
+         nullptr},
+        {"10.0.1.10", "n1", THEIRS, OCF_UNKNOWN, NAME " is a simple record", nullptr},
+        {"10.0.1.10", "n1", MEMBER("n9", "10.0.2.1"), OCF_UNKNOWN, "has it; create one", nullptr},
+        {"10.0.1.10", "n1", TEXT, OCF_UNKNOWN, "has it; create one", nullptr},
+        {BOTH, "n1", MEMBER("n1", "10.0.2.1"), OCF_UNKNOWN, "no AAAA record " NAME, nullptr},
     };
     struct fake *f = *state;
 
@@ -274,7 +269,7 @@ record_is_compared_and_only_what_differs_is_written(void **state)
             assert_string_equal(n->why.text, cases[i].why);
         }
         assert_int_equal(write_changes(n), 0);
-        assert_string_equal(n->r.zones[0].change.id, cases[i].changes == NULL ? "" : "C123ABC");
+        assert_string_equal(n->r.zones[0].change.id, cases[i].changes == nullptr ? "" : "C123ABC");
     }
 }
 
@@ -351,10 +346,11 @@ record_read_values_of_the_node(void **state)
          "10.0.1.10"},
         {"public", VALUE_PUBLIC, IMDS_GIVES(PUBS, "52.9.0.12"), IMDS_GIVES(V6S, "2001:db8::10"), 0,
          "52.9.0.12"},
-        {"IPv6 alone", VALUE_PUBLIC, IMDS_LACKS(PUBS), IMDS_GIVES(V6S, "2001:db8::10"), 0, NULL},
-        {"no public one", VALUE_PUBLIC, IMDS_LACKS(PUBS), IMDS_LACKS(V6S), -ERR_PARAM_LOCAL, NULL},
+        {"IPv6 alone", VALUE_PUBLIC, IMDS_LACKS(PUBS), IMDS_GIVES(V6S, "2001:db8::10"), 0, nullptr},
+        {"no public one", VALUE_PUBLIC, IMDS_LACKS(PUBS), IMDS_LACKS(V6S), -ERR_PARAM_LOCAL,
+         nullptr},
         {"no address", VALUE_PRIVATE, IMDS_GIVES(V4S, "<html/>"), IMDS_LACKS(V6S), -ERR_MALFORMED,
-         NULL},
+         nullptr},
     };
     struct fake *f = *state;
 
@@ -376,9 +372,9 @@ record_read_values_of_the_node(void **state)
         if (rc < 0) {
             continue;
         }
-        assert_int_equal(n->r.wanted[0].n, cases[i].found == NULL ? 0 : 1);
+        assert_int_equal(n->r.wanted[0].n, cases[i].found == nullptr ? 0 : 1);
         assert_int_equal(n->r.wanted[1].n, i == 0 ? 0 : 1);
-        if (cases[i].found != NULL) {
+        if (cases[i].found != nullptr) {
             assert_string_equal(ADDR_TEXT(&n->r.wanted[0].items[0]), cases[i].found);
         }
     }
@@ -438,7 +434,7 @@ record_read_zone_that_is_not_there(void **state)
     NAMED *by_id = new_name(f);
     NAMED *by_name = new_name(f);
 
-    by_id->r.zone = NULL;
+    by_id->r.zone = nullptr;
     by_id->r.hosted_zone_id = "Z1";
     FAKE_SCRIPT(f, NO_ZONE("Z1"), FINDS, NO_ZONE("Z1"), FINDS, NO_ZONE("Z1"));
     assert_int_equal(link_read(&by_id->ctx, &by_id->why), -ERR_NOT_FOUND);
@@ -574,7 +570,7 @@ record_write_to_both_zones(void **state)
         int rc;
         const char *zone;
     } cases[] = {
-        {TAKES("Z1", DELETES(THEIRS) CREATES(OURS)), TAKES("Z2", CREATES(OURS)), 0, NULL},
+        {TAKES("Z1", DELETES(THEIRS) CREATES(OURS)), TAKES("Z2", CREATES(OURS)), 0, nullptr},
         {REFUSES("Z1", 403, "AccessDenied"), TAKES("Z2", CREATES(OURS)), -ERR_REJECTED,
          "on Z1 (1 of 2 moved)"},
         {TAKES("Z1", ""), REFUSES("Z2", 403, "AccessDenied"), -ERR_REJECTED,
@@ -591,14 +587,14 @@ record_write_to_both_zones(void **state)
         NAMED *n = new_name(f);
 
         n->r.visibility = ZONE_BOTH;
-        first.body = i == 0 ? first.body : NULL;
+        first.body = i == 0 ? first.body : nullptr;
         FAKE_SCRIPT(f, HAS("Z1", THEIRS), HAS("Z2", ""));
         fake_script(f, &first, 1);
         fake_script(f, &cases[i].second, 1);
         assert_int_equal(look(n), OCF_ELSEWHERE);
         assert_int_equal(write_changes(n), cases[i].rc);
         assert_int_equal(n->why.code, cases[i].rc);
-        assert_true(cases[i].zone == NULL || strstr(n->why.text, cases[i].zone) != NULL);
+        assert_true(cases[i].zone == nullptr || strstr(n->why.text, cases[i].zone) != nullptr);
         assert_int_equal(n->r.is_denied, cases[i].rc == -ERR_REJECTED); /* for the exit code */
     }
 }
@@ -632,8 +628,8 @@ record_delete_what_is_ours_and_nothing_else(void **state)
         {BOTH, A("60", "10.0.1.10"), DELETES(A("60", "10.0.1.10"))},
         {BOTH, OURS THEIRS6, DELETES(OURS)},
         {"10.0.1.10", OURS OURS6, DELETES(OURS)},
-        {BOTH, THEIRS, NULL},
-        {BOTH, "", NULL},
+        {BOTH, THEIRS, nullptr},
+        {BOTH, "", nullptr},
     };
     struct fake *f = *state;
 
@@ -713,7 +709,7 @@ record_wait_until_in_sync_asks_less_and_less_often(void **state)
     assert_int_equal(wait_until_in_sync(n), OCF_ACTIVE);
     assert_int_equal(n->why.code, 0);
     for (size_t i = 0; i < f->n_requests; i++) {
-        if (strstr(f->requests[i].url, ASKS) != NULL) {
+        if (strstr(f->requests[i].url, ASKS) != nullptr) {
             assert_true(n_asked < ARRAY_LEN(asked_at_s));
             assert_int_equal(f->requests[i].at_ms - begun_ms, asked_at_s[n_asked] * MS_PER_S);
             n_asked++;
@@ -819,7 +815,7 @@ record_wait_until_in_sync_while_aws_is_silent_goes_on(void **state)
 
 /* The longest host name, a wildcard, and a name that is too long once it is escaped. */
 static void
-untouchable_explain_protection_never_cuts_the_command(void **state)
+untouchable_explain_protection_never_cuts_the_command(void **)
 {
     static const struct {
         const char *label;
@@ -830,11 +826,10 @@ untouchable_explain_protection_never_cuts_the_command(void **state)
         {"**********.", "delete its resource record set protection"},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         OCF_FREE struct record *r = NEW(struct record, 1);
         OCF_BUF struct buf name = BUF_INIT(DNS_NAME_MAX);
-        struct err e = {0};
+        struct err e = {};
 
         for (unsigned k = 0; k < 21; k++) {
             buf_adds(&name, cases[i].label);
@@ -851,12 +846,11 @@ untouchable_explain_protection_never_cuts_the_command(void **state)
 /* --- checks of OCF_CHECK_LEVEL 10 and 20 ----------------------------------------------------- */
 
 #define ZONE_IS(name, private_, vpc)                                                               \
-    {                                                                                              \
-        .url = "/2013-04-01/hostedzone/Z1", .status = 200,                                         \
-        .answer = "<GetHostedZoneResponse>" ZONE_OF(                                               \
-            "Z1", name, private_) "<VPCs><VPC><VPCId>" vpc                                         \
-                                  "</VPCId></VPC></VPCs></GetHostedZoneResponse>"                  \
-    }
+    {.url = "/2013-04-01/hostedzone/Z1",                                                           \
+     .status = 200,                                                                                \
+     .answer = "<GetHostedZoneResponse>" ZONE_OF(                                                  \
+         "Z1", name, private_) "<VPCs><VPC><VPCId>" vpc                                            \
+                               "</VPCId></VPC></VPCs></GetHostedZoneResponse>"}
 
 static void
 record_check_zones_tells_what_keeps_clients_away(void **state)
@@ -895,13 +889,12 @@ record_check_zones_tells_what_keeps_clients_away(void **state)
 }
 
 static void
-record_parse_names_of_a_long_wrong_name_keeps_the_advice(void **state)
+record_parse_names_of_a_long_wrong_name_keeps_the_advice(void **)
 {
     struct record r = {.name = "a name that is long and also has blanks.corp.example"};
     char reason[EXIT_REASON_MAX + 1];
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     assert_int_equal(record_parse_names(&r, &e), -ERR_PARAM);
     message_line("configuration", &e, reason, sizeof(reason));
     assert_non_null(strstr(reason, "; write non-ASCII characters in Punycode"));
@@ -941,5 +934,5 @@ main(void)
         FAKE_TEST(record_check_zones_tells_what_keeps_clients_away),
     };
 
-    return cmocka_run_group_tests_name("record", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("record", tests, nullptr, nullptr);
 }

@@ -124,9 +124,9 @@ ask(const struct script *s, const char *server, int family, struct dns_answer *r
     }
     (void)close(udp);
     (void)close(tcp);
-    rc = dns_addresses(&a, NAME, family, deadline_in(&clock_system, NULL, 10000, -1), ret, e);
+    rc = dns_addresses(&a, NAME, family, deadline_in(&clock_system, nullptr, 10000, -1), ret, e);
     (void)kill(child, SIGKILL);
-    assert_int_equal(waitpid(child, NULL, 0), child);
+    assert_int_equal(waitpid(child, nullptr, 0), child);
     return rc;
 }
 
@@ -134,14 +134,13 @@ ask(const struct script *s, const char *server, int family, struct dns_answer *r
     (&(struct script){.n = (n_), .records = (text), .len = sizeof(text) - 1, __VA_ARGS__})
 
 static void
-dns_addresses_of_the_family_asked_for(void **state)
+dns_addresses_of_the_family_asked_for(void **)
 {
     struct dns_answer found = {.addresses.n = 0};
     struct addr expected = address("10.0.2.10");
     struct addr expected6 = address("2001:db8::10");
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     isolate();
     assert_int_equal(ask(SCRIPT(2, A_RR("\x0a\x00\x02\x0a") A_RR("\x0a\x00\x02\x0b"), .code = 0),
                          "127.0.0.1", AF_INET, &found, &e),
@@ -157,12 +156,11 @@ dns_addresses_of_the_family_asked_for(void **state)
 }
 
 static void
-dns_addresses_by_way_of_a_cname(void **state)
+dns_addresses_by_way_of_a_cname(void **)
 {
     struct dns_answer found = {.addresses.n = 0};
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     isolate();
     assert_int_equal(
         ask(SCRIPT(2, RR("\x05", "\x04", "\x02xy\x00") A_RR("\x0a\x00\x02\x0a"), .code = 0),
@@ -172,12 +170,11 @@ dns_addresses_by_way_of_a_cname(void **state)
 }
 
 static void
-dns_addresses_truncated_is_an_error_at_once(void **state)
+dns_addresses_truncated_is_an_error_at_once(void **)
 {
     struct dns_answer found = {.addresses.n = 0};
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     isolate();
     found.addresses.n = 42;
     assert_int_equal(ask(SCRIPT(1, A_RR("\x0a\x00\x02\x0a"), .truncated = true), "127.0.0.1",
@@ -198,12 +195,11 @@ dns_addresses_truncated_is_an_error_at_once(void **state)
 
 /* UDP is used even if RES_OPTIONS demands TCP. */
 static void
-dns_addresses_32_fit_by_edns(void **state)
+dns_addresses_32_fit_by_edns(void **)
 {
     struct dns_answer found = {.addresses.n = 0};
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     isolate();
     assert_int_equal(setenv("RES_OPTIONS", "use-vc", 1), 0);
     assert_int_equal(
@@ -214,12 +210,11 @@ dns_addresses_32_fit_by_edns(void **state)
 }
 
 static void
-dns_addresses_no_such_name_is_an_answer(void **state)
+dns_addresses_no_such_name_is_an_answer(void **)
 {
     struct dns_answer found = {.addresses.n = 42};
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     isolate();
     assert_int_equal(ask(SCRIPT(0, "", .code = ns_r_nxdomain), "127.0.0.1", AF_INET, &found, &e),
                      0);
@@ -235,7 +230,7 @@ dns_addresses_no_such_name_is_an_answer(void **state)
     "\0\0\0\0\0\1\0\0\0\1\0\0\0\1\0\0\0\1\0\0\0\1"
 
 static void
-dns_addresses_negative_answer_names_its_zone(void **state)
+dns_addresses_negative_answer_names_its_zone(void **)
 {
     const struct {
         const struct script *script;
@@ -247,18 +242,17 @@ dns_addresses_negative_answer_names_its_zone(void **state)
         {SCRIPT(1, "\xff\xff", .code = ns_r_nxdomain, .authority = true), ""},
     };
 
-    (void)state;
     isolate();
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct dns_answer found = {.zone = "earlier"};
 
-        assert_int_equal(ask(cases[i].script, "127.0.0.1", AF_INET, &found, NULL), 0);
+        assert_int_equal(ask(cases[i].script, "127.0.0.1", AF_INET, &found, nullptr), 0);
         assert_string_equal(found.zone, cases[i].zone);
     }
 }
 
 static void
-dns_addresses_servers_that_do_not_tell(void **state)
+dns_addresses_servers_that_do_not_tell(void **)
 {
     static const struct {
         struct script script;
@@ -269,11 +263,10 @@ dns_addresses_servers_that_do_not_tell(void **state)
         {{.n = 9, .records = A_RR("\x0a\x00\x02\x0a"), .len = 16}, -ERR_MALFORMED},
     };
 
-    (void)state;
     isolate();
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct dns_answer found = {.addresses.n = 42};
-        struct err e = {0};
+        struct err e = {};
 
         assert_int_equal(ask(&cases[i].script, "127.0.0.1", AF_INET, &found, &e), cases[i].rc);
         print_message("%s\n", e.text);
@@ -288,7 +281,7 @@ dns_addresses_no_time_left_not_asked(void **state)
     struct fake *f = *state;
     struct addr server = address("127.0.0.1");
     struct dns_answer found = {.addresses.n = 42};
-    struct err e = {0};
+    struct err e = {};
 
     assert_int_equal(dns_addresses(&server, NAME, AF_INET, fake_deadline(f, 1000), &found, &e),
                      -ERR_DEADLINE);
@@ -309,5 +302,5 @@ main(void)
         FAKE_TEST(dns_addresses_no_time_left_not_asked),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

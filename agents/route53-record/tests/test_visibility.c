@@ -16,20 +16,19 @@
 #define ADDRESS   "address" /* answers of the resolver; any other text is a zone without the name */
 #define SILENCE   "silence"
 #define OTHER_VPC "vpc-0fedcba9876543210"
-#define MINUTE_MS 60000
+constexpr int MINUTE_MS = 60000;
 
 #define ZONE_IS(is_private, vpc)                                                                   \
-    {                                                                                              \
-        .url = "/hostedzone/Z1", .status = 200,                                                    \
-        .answer = "<GetHostedZoneResponse>" ZONE_OF(                                               \
-            "Z1", ZONE, is_private) "<VPCs><VPC><VPCId>" vpc                                       \
-                                    "</VPCId></VPC></VPCs></GetHostedZoneResponse>"                \
-    }
+    {.url = "/hostedzone/Z1",                                                                      \
+     .status = 200,                                                                                \
+     .answer = "<GetHostedZoneResponse>" ZONE_OF(                                                  \
+         "Z1", ZONE, is_private) "<VPCs><VPC><VPCId>" vpc                                          \
+                                 "</VPCId></VPC></VPCs></GetHostedZoneResponse>"}
 #define DENIED(times_)                                                                             \
-    {                                                                                              \
-        .url = "/hostedzone/Z1", .status = 403, .answer = ERROR("AccessDenied", "no"),             \
-        .times = (times_)                                                                          \
-    }
+    {.url = "/hostedzone/Z1",                                                                      \
+     .status = 403,                                                                                \
+     .answer = ERROR("AccessDenied", "no"),                                                        \
+     .times = (times_)}
 
 static const char *next_answer;
 static unsigned n_queries;
@@ -50,7 +49,7 @@ res_nquery(res_state state, const char *name, int class, int type, unsigned char
         return -1;
     }
     answer[has_address ? 7 : 9] = 1;
-    len += dn_comp(has_address ? name : next_answer, answer + len, size - len, NULL, NULL);
+    len += dn_comp(has_address ? name : next_answer, answer + len, size - len, nullptr, nullptr);
     memcpy(answer + len, has_address ? address : soa, has_address ? sizeof(address) : sizeof(soa));
     state->res_h_errno = has_address ? 0 : HOST_NOT_FOUND;
     return has_address ? len + (int)sizeof(address) : -1;
@@ -83,12 +82,12 @@ monitor(struct fake *f, uint64_t after_ms, const char *answer)
     FAKE_INSTANCE ctx;
 
     f->mono_ms += after_ms;
-    fake_instance_init(f, &ctx, NULL);
+    fake_instance_init(f, &ctx, nullptr);
     ctx.params = r;
     r->name = NAME;
     r->interface = FAKE_LINK;
-    r->hosted_zone_id = given.by_id ? "Z1" : NULL;
-    r->zone = given.by_id ? NULL : ZONE;
+    r->hosted_zone_id = given.by_id ? "Z1" : nullptr;
+    r->zone = given.by_id ? nullptr : ZONE;
     r->visibility = (int)given.visibility;
     r->zones[0].of[FAMILY_IPV4] = &set;
     r->wanted[FAMILY_IPV4].n = 1;
@@ -134,7 +133,7 @@ static void
 zone_that_cannot_be_read_by_its_id_is_a_warning(void **state)
 {
     struct fake_instance_stderr capture;
-    const char *fault = NULL;
+    const char *fault = nullptr;
     char told[512];
 
     SCRIPT(*state, DENIED(1));
@@ -197,7 +196,7 @@ new_record_is_not_asked_for_until_the_name_servers_have_it(void **state)
 {
     FAKE_INSTANCE start;
 
-    fake_instance_init(*state, &start, NULL);
+    fake_instance_init(*state, &start, nullptr);
     visibility_note_creation(&start);
     assert_string_equal(monitor(*state, MINUTE_MS, ZONE), "");
     assert_int_equal(n_queries, 0);
@@ -222,5 +221,5 @@ main(void)
         TEST(new_record_is_not_asked_for_until_the_name_servers_have_it),
     };
 
-    return cmocka_run_group_tests_name("visibility", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("visibility", tests, nullptr, nullptr);
 }

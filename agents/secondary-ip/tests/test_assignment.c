@@ -2,6 +2,7 @@
 #include "tests/fake_instance.h"
 
 #include "../assignment.h"
+#include "ocf/link.h"
 
 #include <crm/common/results.h>
 
@@ -10,9 +11,7 @@
 
 #define FINE "<R><return>true</return></R>"
 #define REFUSES(body_, status_, code)                                                              \
-    {                                                                                              \
-        .body = (body_), .status = (status_), .answer = FAKE_EC2_ERROR(code, "m")                  \
-    }
+    {.body = (body_), .status = (status_), .answer = FAKE_EC2_ERROR(code, "m")}
 #define INTERFACES(items)                                                                          \
     "<DescribeNetworkInterfacesResponse><networkInterfaceSet>" items                               \
     "</networkInterfaceSet></DescribeNetworkInterfacesResponse>"
@@ -23,7 +22,7 @@
     "<item><privateIpAddress>" address "</privateIpAddress><primary>" primary "</primary></item>"
 #define V6(address) "<item><ipv6Address>" address "</ipv6Address></item>"
 
-#define ADDRESSES_MAX 4
+constexpr int ADDRESSES_MAX = 4;
 
 /* The resource of a case. */
 static struct secondary
@@ -31,7 +30,7 @@ resource(const char *const addresses[ADDRESSES_MAX])
 {
     struct secondary s = {.vip = {.interface = FAKE_LINK}};
 
-    for (size_t i = 0; i < ADDRESSES_MAX && addresses[i] != NULL; i++) {
+    for (size_t i = 0; i < ADDRESSES_MAX && addresses[i] != nullptr; i++) {
         assert_true(addr_parse(addresses[i], &s.vip.addresses.items[s.vip.addresses.n++]));
     }
     return s;
@@ -56,19 +55,19 @@ shown_by_imds_all_of_them_and_none_as_primary(void **state)
         const char *v6s;
         bool shown;
     } cases[] = {
-        {"one", {"10.0.1.100"}, "10.0.1.10\n10.0.1.100", NULL, true},
-        {"one, after another", {"10.0.1.100"}, "10.0.1.10\n10.0.1.50\n10.0.1.100\n", NULL, true},
-        {"not there", {"10.0.1.100"}, "10.0.1.10", NULL, false},
-        {"one that begins like it", {"10.0.1.10"}, "10.0.1.9\n10.0.1.100", NULL, false},
-        {"one that it begins like", {"10.0.1.100"}, "10.0.1.9\n10.0.1.10", NULL, false},
-        {"one that ends like it", {"10.0.1.10"}, "10.0.1.9\n110.0.1.10", NULL, false},
-        {"two", {"10.0.1.100", "10.0.1.101"}, "10.0.1.10\n10.0.1.101\n10.0.1.100", NULL, true},
-        {"one of two", {"10.0.1.100", "10.0.1.101"}, "10.0.1.10\n10.0.1.101", NULL, false},
-        {"as the primary one", {"10.0.1.10"}, "10.0.1.10\n10.0.1.100", NULL, false},
+        {"one", {"10.0.1.100"}, "10.0.1.10\n10.0.1.100", nullptr, true},
+        {"one, after another", {"10.0.1.100"}, "10.0.1.10\n10.0.1.50\n10.0.1.100\n", nullptr, true},
+        {"not there", {"10.0.1.100"}, "10.0.1.10", nullptr, false},
+        {"one that begins like it", {"10.0.1.10"}, "10.0.1.9\n10.0.1.100", nullptr, false},
+        {"one that it begins like", {"10.0.1.100"}, "10.0.1.9\n10.0.1.10", nullptr, false},
+        {"one that ends like it", {"10.0.1.10"}, "10.0.1.9\n110.0.1.10", nullptr, false},
+        {"two", {"10.0.1.100", "10.0.1.101"}, "10.0.1.10\n10.0.1.101\n10.0.1.100", nullptr, true},
+        {"one of two", {"10.0.1.100", "10.0.1.101"}, "10.0.1.10\n10.0.1.101", nullptr, false},
+        {"as the primary one", {"10.0.1.10"}, "10.0.1.10\n10.0.1.100", nullptr, false},
         {"one as the primary one",
          {"10.0.1.100", "10.0.1.10"},
          "10.0.1.10\n10.0.1.100",
-         NULL,
+         nullptr,
          false},
         {"IPv6", {"2001:db8::100"}, "10.0.1.10", "2001:db8::1\n2001:db8::100", true},
         {"IPv6, spelt otherwise",
@@ -85,11 +84,11 @@ shown_by_imds_all_of_them_and_none_as_primary(void **state)
         {"one family of two",
          {"10.0.1.100", "2001:db8::100"},
          "10.0.1.10\n10.0.1.100",
-         NULL,
+         nullptr,
          false},
-        {"an interface with IPv6 only", {"2001:db8::100"}, NULL, "2001:db8::100", true},
-        {"an interface with nothing", {"10.0.1.100"}, NULL, NULL, false},
-        {"what is no address", {"10.0.1.100"}, "10.0.1.10\n10.0.1.100\nx", NULL, false},
+        {"an interface with IPv6 only", {"2001:db8::100"}, nullptr, "2001:db8::100", true},
+        {"an interface with nothing", {"10.0.1.100"}, nullptr, nullptr, false},
+        {"what is no address", {"10.0.1.100"}, "10.0.1.10\n10.0.1.100\nx", nullptr, false},
     };
     struct fake *f = *state;
 
@@ -100,10 +99,10 @@ shown_by_imds_all_of_them_and_none_as_primary(void **state)
         FAKE_INSTANCE ctx;
 
         print_message("  %s\n", cases[i].name);
-        fake_instance_init(f, &ctx, NULL);
+        fake_instance_init(f, &ctx, nullptr);
         FAKE_SCRIPT(
-            f, {.url = V4S, .status = cases[i].v4s == NULL ? 404 : 200, .answer = cases[i].v4s},
-            {.url = V6S, .status = cases[i].v6s == NULL ? 404 : 200, .answer = cases[i].v6s});
+            f, {.url = V4S, .status = cases[i].v4s == nullptr ? 404 : 200, .answer = cases[i].v4s},
+            {.url = V6S, .status = cases[i].v6s == nullptr ? 404 : 200, .answer = cases[i].v6s});
         assert_int_equal(shown(&ctx, &s) == 1, cases[i].shown);
         assert_int_equal(f->n_requests - before, i == 0 ? 6 : 2);
         assert_string_equal(f->requests[f->n_requests - 2].url, FAKE_IMDS V4S);
@@ -123,7 +122,7 @@ shown_by_imds_not_without_imds_or_interface(void **state)
     FAKE_INSTANCE ctx;
     FAKE_INSTANCE half;
 
-    fake_instance_init(f, &ctx, NULL);
+    fake_instance_init(f, &ctx, nullptr);
     s.vip.interface = "nope";
     assert_true(shown(&ctx, &s) < 0);
     assert_int_equal(f->n_requests, 0);
@@ -133,7 +132,7 @@ shown_by_imds_not_without_imds_or_interface(void **state)
     /* Of two lists only one came. */
     FAKE_SCRIPT(f, IMDS_GIVES_TOKEN, IMDS_GIVES_IDS, IMDS_GIVES(V4S, "10.0.1.10\n10.0.1.100"),
                 {.url = V6S, .status = 403});
-    fake_instance_init(f, &half, NULL);
+    fake_instance_init(f, &half, nullptr);
     assert_true(shown(&half, &s) < 0);
 }
 
@@ -162,8 +161,8 @@ read_owners(struct fake *f, struct ocf_ctx *ctx, enum ocf_operation operation,
     bool has[2] = {false, false}; /* IPv4, IPv6 */
 
     params = (struct secondary){.vip = {.interface = FAKE_LINK}};
-    for (const struct held *h = held; h < held + ADDRESSES_MAX && h->address != NULL; h++) {
-        bool ipv6 = strchr(h->address, ':') != NULL;
+    for (const struct held *h = held; h < held + ADDRESSES_MAX && h->address != nullptr; h++) {
+        bool ipv6 = strchr(h->address, ':') != nullptr;
         bool primary = h->owner[0] == '!';
 
         has[ipv6] = true;
@@ -225,7 +224,7 @@ read_shows_the_state_by_the_owners(void **state)
     };
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct err why = {0};
+        struct err why = {};
         FAKE_INSTANCE ctx;
         int rc = read_owners(*state, &ctx, OCF_OP_MONITOR, cases[i].held, &why);
 
@@ -282,14 +281,14 @@ calls_move_the_addresses_of_an_owner_together(void **state)
     struct fake *f = *state;
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct err e = {0};
+        struct err e = {};
         size_t n = 0;
         FAKE_INSTANCE ctx;
 
         assert_int_equal(read_owners(f, &ctx, cases[i].action == STOP ? OCF_OP_STOP : OCF_OP_START,
                                      cases[i].held, &e),
                          0);
-        for (; n < 4 && cases[i].bodies[n] != NULL; n++) {
+        for (; n < 4 && cases[i].bodies[n] != nullptr; n++) {
             FAKE_SCRIPT(f, {.status = 200, .answer = FINE});
         }
         if (cases[i].action == STOP) {
@@ -329,7 +328,7 @@ refused_assignment_is_read_again_if_the_address_may_be_taken(void **state)
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         unsigned n_sleeps = f->n_sleeps;
-        struct err e = {0};
+        struct err e = {};
         FAKE_INSTANCE ctx;
 
         assert_int_equal(read_owners(f, &ctx, OCF_OP_START,
@@ -353,7 +352,7 @@ static void
 refused_assignment_without_time_to_read_again_fails(void **state)
 {
     struct fake *f = *state;
-    struct err e = {0};
+    struct err e = {};
     FAKE_INSTANCE ctx;
 
     assert_int_equal(read_owners(f, &ctx, OCF_OP_START,
@@ -370,7 +369,7 @@ static void
 rewrite_of_an_ipv6_address_that_is_here_is_no_fault(void **state)
 {
     struct fake *f = *state;
-    struct err e = {0};
+    struct err e = {};
     FAKE_INSTANCE ctx;
 
     assert_int_equal(read_owners(f, &ctx, OCF_OP_START,
@@ -395,7 +394,7 @@ dry_runs_ask_for_the_loopback_address_where_a_failover_would_write(void **state)
     static const struct held held[ADDRESSES_MAX] = {{"10.0.1.100", OURS}, {"2001:db8::1", OTHER}};
     struct fake *f = *state;
     struct fake_instance_stderr caught;
-    struct err e = {0};
+    struct err e = {};
     char told[1024];
     FAKE_INSTANCE ctx;
 
@@ -434,5 +433,5 @@ main(void)
         FAKE_TEST(dry_runs_ask_for_the_loopback_address_where_a_failover_would_write),
     };
 
-    return cmocka_run_group_tests_name("assignment", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("assignment", tests, nullptr, nullptr);
 }

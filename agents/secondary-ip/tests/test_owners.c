@@ -52,12 +52,12 @@ owners_check_takes_addresses_from_nodes_only(void **state)
         int code;
         const char *text;
     } cases[] = {
-        {"nobody", {.eni_id = ""}, NULL, NULL, 0, ""},
-        {"this interface", {.eni_id = FAKE_ENI}, NULL, NULL, 0, ""},
+        {"nobody", {.eni_id = ""}, nullptr, nullptr, 0, ""},
+        {"this interface", {.eni_id = FAKE_ENI}, nullptr, nullptr, 0, ""},
         {"a node that the fence agent knows",
          {.eni_id = SECOND_ENI, .instance_id = PEER},
          CIB(RECORDED(PEER), ""),
-         NULL,
+         nullptr,
          0,
          ""},
         {"a node that it does not know",
@@ -99,7 +99,7 @@ owners_check_takes_addresses_from_nodes_only(void **state)
         {"a node, as its primary address",
          {.eni_id = PEER_ENI, .instance_id = PEER, .primary = true},
          CIB(RECORDED(PEER), ""),
-         NULL,
+         nullptr,
          -ERR_PARAM,
          "ip=\"10.0.1.100\" is the primary address of " PEER_ENI ": use a secondary address"},
         /* It may be a node that has failed. */
@@ -111,8 +111,8 @@ owners_check_takes_addresses_from_nodes_only(void **state)
          ""},
         {"an instance, without a cluster",
          {.eni_id = OTHER_ENI, .instance_id = OTHER},
-         NULL,
-         NULL,
+         nullptr,
+         nullptr,
          0,
          ""},
     };
@@ -121,18 +121,18 @@ owners_check_takes_addresses_from_nodes_only(void **state)
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct secondary s = {.vip = {.interface = FAKE_LINK, .addresses = {.n = 1}}};
         size_t before = f->n_requests;
-        struct err e = {0};
+        struct err e = {};
         FAKE_INSTANCE ctx;
 
         print_message("  %s\n", cases[i].name);
-        fake_instance_init(f, &ctx, NULL);
-        ctx.deadline = deadline_in(&clock_system, NULL, 30000, -1);
+        fake_instance_init(f, &ctx, nullptr);
+        ctx.deadline = deadline_in(&clock_system, nullptr, 30000, -1);
         assert_true(addr_parse("10.0.1.100", &s.vip.addresses.items[0]));
         (void)snprintf(s.nic.eni_id, sizeof(s.nic.eni_id), FAKE_ENI);
         s.owners[0] = cases[i].owner;
-        fake_program("corosync-cmapctl", cases[i].cib == NULL ? "exit 1" : CMAP);
-        fake_program("cibadmin", cases[i].cib == NULL ? "exit 102" : cases[i].cib);
-        if (cases[i].answer != NULL) {
+        fake_program("corosync-cmapctl", cases[i].cib == nullptr ? "exit 1" : CMAP);
+        fake_program("cibadmin", cases[i].cib == nullptr ? "exit 102" : cases[i].cib);
+        if (cases[i].answer != nullptr) {
             FAKE_SCRIPT(f, {.body = "&Filter.2.Value.1=10.0.1.10&Filter.2.Value.2=10.0.1.11",
                             .status = 200,
                             .answer = cases[i].answer});
@@ -140,7 +140,7 @@ owners_check_takes_addresses_from_nodes_only(void **state)
         assert_int_equal(owners_check(&ctx, &s, &e), cases[i].code);
         assert_int_equal(e.code, cases[i].code);
         assert_string_equal(e.text, cases[i].text);
-        assert_int_equal(f->n_requests - before, cases[i].answer == NULL ? 0 : 1);
+        assert_int_equal(f->n_requests - before, cases[i].answer == nullptr ? 0 : 1);
     }
 }
 

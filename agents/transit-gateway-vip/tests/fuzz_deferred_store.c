@@ -13,7 +13,7 @@ check_item(const struct deferred_writes *p, const struct deferred_item *item, st
         return;
     }
     FUZZ_CHECK(resource_id_is(item->table_id, "rtb") || resource_id_is(item->table_id, "tgw-rtb"));
-    FUZZ_CHECK(strpbrk(item->seen, " \n") == NULL);
+    FUZZ_CHECK(strpbrk(item->seen, " \n") == nullptr);
     FUZZ_CHECK(deferred_find(p, item) == item);
     fuzz_say(trace, "%s %s %s ", item->region, item->table_id, item->seen);
     fuzz_say_addr(trace, &item->destination);

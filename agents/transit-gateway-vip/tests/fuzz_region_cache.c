@@ -9,7 +9,7 @@
 static void
 put(const struct ocf_ctx *ctx, const char *what, const char *text, size_t len)
 {
-    OCF_FREE char *key = NULL;
+    OCF_FREE char *key = nullptr;
 
     key = ocf_key(ctx, what);
     cache_put(&ctx->cache, key, text, len);

@@ -10,7 +10,7 @@
 
 FUZZ_XML_MUTATOR
 
-#define REGIONS 2
+constexpr int REGIONS = 2;
 
 static const char *const names[REGIONS] = {"ap-northeast-1", "ap-northeast-3"};
 
@@ -18,10 +18,10 @@ static const char *const names[REGIONS] = {"ap-northeast-1", "ap-northeast-3"};
 static void
 check_findings(char *output, struct buf *trace)
 {
-    char *rest = NULL;
+    char *rest = nullptr;
 
-    for (char *line = strtok_r(output, "\n", &rest); line != NULL;
-         line = strtok_r(NULL, "\n", &rest)) {
+    for (char *line = strtok_r(output, "\n", &rest); line != nullptr;
+         line = strtok_r(nullptr, "\n", &rest)) {
         FUZZ_CHECK(strncmp(line, "ok: ", 4) == 0 || strncmp(line, "ERROR: ", 7) == 0);
         fuzz_line(line);
         fuzz_say(trace, "%s\n", line);
@@ -33,11 +33,11 @@ static void
 preflight(struct ocf_ctx *ctx, const struct takeover *t, struct buf *trace)
 {
     FILE *before = stderr;
-    char *output = NULL;
+    char *output = nullptr;
     size_t size = 0;
     FILE *file = open_memstream(&output, &size);
 
-    FUZZ_CHECK(file != NULL);
+    FUZZ_CHECK(file != nullptr);
     stderr = file;
     return_path_check(ctx, t);
     stderr = before;

@@ -2,6 +2,8 @@
 /* Build regions with Transit Gateways and their routes for the tests of the plan. */
 #include "network.h"
 
+#include "ocf/link.h"
+
 #define SET(field, text) (void)snprintf((field), sizeof(field), "%s", (text))
 
 size_t
@@ -28,7 +30,7 @@ network_add_attachment(struct network *w, size_t region, const char *id, const c
     struct tgw_attachment *a = &r->attachments[r->n_attachments++];
 
     assert_true(r->n_attachments <= NETWORK_ATTACHMENTS);
-    *a = (struct tgw_attachment){0};
+    *a = (struct tgw_attachment){};
     SET(a->id, id);
     SET(a->tgw_id, tgw_id);
     SET(a->resource_id, resource_id);
@@ -111,5 +113,5 @@ network_table(const struct tgw_region *r, const char *id)
             return &all->tables[i];
         }
     }
-    return NULL;
+    return nullptr;
 }

@@ -8,10 +8,10 @@
 
 /* Regions with Transit Gateways (TGWs) for tests, in arrays of a fixed size. */
 
-#define NETWORK_REGIONS     6
-#define NETWORK_ATTACHMENTS 64
-#define NETWORK_TABLES      12
-#define NETWORK_ROUTES      4
+constexpr int NETWORK_REGIONS = 6;
+constexpr int NETWORK_ATTACHMENTS = 64;
+constexpr int NETWORK_TABLES = 12;
+constexpr int NETWORK_ROUTES = 4;
 
 struct network {
     struct tgw_region regions[NETWORK_REGIONS];

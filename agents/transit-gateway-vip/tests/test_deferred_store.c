@@ -50,7 +50,7 @@ deferred_load_store_keep_the_format_without_duplicates(void **state)
     };
     FAKE_INSTANCE ctx;
 
-    fake_instance_init(*state, &ctx, NULL);
+    fake_instance_init(*state, &ctx, nullptr);
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         OCF_BUF struct buf text = BUF_INIT(1024);
         LIST p = load(&ctx, cases[i].loaded);
@@ -89,11 +89,11 @@ deferred_load_of_an_unreadable_file_defers_all_regions(void **state)
               " xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx"
               "xxxxxxxxxxxxxxxxxxx\n",
     };
-    OCF_FREE char *key = NULL;
-    struct err e = {0};
+    OCF_FREE char *key = nullptr;
+    struct err e = {};
     FAKE_INSTANCE ctx;
 
-    fake_instance_init(*state, &ctx, NULL);
+    fake_instance_init(*state, &ctx, nullptr);
     for (size_t i = 0; i < ARRAY_LEN(bad); i++) {
         assert_all_regions_deferred(load(&ctx, bad[i]));
     }
@@ -120,19 +120,19 @@ deferred_find_finds_the_route_or_its_region(void **state)
         {SINGAPORE, TGW_RTB, V6, 2},
         {"ap-northeast-1", TGW_RTB, V4, -1},
     };
-    LIST p = {0};
+    LIST p = {};
     FAKE_INSTANCE ctx;
 
-    fake_instance_init(*state, &ctx, NULL);
+    fake_instance_init(*state, &ctx, nullptr);
     p = load(&ctx, LINES);
     assert_string_equal(p.items[1].seen, "");
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct deferred_item route =
-            deferred_item(cases[i].region, cases[i].table_id, &(struct addr){0}, "");
+            deferred_item(cases[i].region, cases[i].table_id, &(struct addr){}, "");
 
         assert_true(addr_parse_cidr(cases[i].destination, &route.destination));
         assert_ptr_equal(deferred_find(&p, &route),
-                         cases[i].index < 0 ? NULL : &p.items[cases[i].index]);
+                         cases[i].index < 0 ? nullptr : &p.items[cases[i].index]);
     }
     assert_true(deferred_has_region(&p, OSAKA));
     assert_true(deferred_has_region(&p, SINGAPORE));
@@ -150,13 +150,13 @@ has_no_writes(const struct ocf_ctx *ctx)
 static void
 deferred_store_of_an_empty_list_and_drop_remove_the_file(void **state)
 {
-    LIST p = {0};
+    LIST p = {};
     FAKE_INSTANCE ctx;
 
-    fake_instance_init(*state, &ctx, NULL);
+    fake_instance_init(*state, &ctx, nullptr);
     assert_true(has_no_writes(&ctx));
     p = load(&ctx, LINES);
-    deferred_store(&ctx, &(struct deferred_writes){0});
+    deferred_store(&ctx, &(struct deferred_writes){});
     assert_true(has_no_writes(&ctx));
     deferred_store(&ctx, &p);
     assert_false(has_no_writes(&ctx));
@@ -171,10 +171,10 @@ deferred_store_of_an_empty_list_and_drop_remove_the_file(void **state)
 static void
 deferred_store_of_a_long_list_defers_all_regions(void **state)
 {
-    LIST p = {0};
+    LIST p = {};
     FAKE_INSTANCE ctx;
 
-    fake_instance_init(*state, &ctx, NULL);
+    fake_instance_init(*state, &ctx, nullptr);
     p = load(&ctx, LINES);
     for (unsigned i = 0; i < 6000; i++) {
         struct deferred_item item = p.items[1];
@@ -191,10 +191,10 @@ deferred_store_warns_of_a_missing_directory(void **state)
 {
     struct fake_instance_stderr caught;
     char output[256];
-    LIST p = {0};
+    LIST p = {};
     FAKE_INSTANCE ctx;
 
-    fake_instance_init(*state, &ctx, NULL);
+    fake_instance_init(*state, &ctx, nullptr);
     ctx.cache = (struct cache){.dir_fd = -1, .dir = "/run/x/ocf-aws", .error = ENOSPC};
     deferred_add_region(&p, OSAKA);
     fake_instance_stderr_begin(&caught);
@@ -218,5 +218,5 @@ main(void)
         FAKE_TEST(deferred_store_warns_of_a_missing_directory),
     };
 
-    return cmocka_run_group_tests_name("deferred_store", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("deferred_store", tests, nullptr, nullptr);
 }

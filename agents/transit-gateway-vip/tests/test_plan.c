@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "network.h"
+#include "ocf/link.h"
 
 #define D4 "10.1.0.10/32"
 #define D6 "2001:db8::10/128"
@@ -22,7 +23,7 @@
 static struct addr
 destination_of(char c)
 {
-    struct addr a = {0};
+    struct addr a = {};
 
     assert_true(addr_parse_cidr(c == '4' ? D4 : c == '6' ? D6 : "10.1.0.11/32", &a));
     return a;
@@ -38,9 +39,9 @@ read_routes(const char *p, struct ec2_route_table *table)
     for (; sscanf(p, " %63[^ \n]%n", word, &used) == 1 && p[strspn(p, " ")] != '\n'; p += used) {
         struct addr destination = destination_of(word[0]);
         size_t len = strcspn(word + 2, "!~");
-        bool blackhole = strchr(word + 2, '!') != NULL;
-        bool propagated = strchr(word + 2, '~') != NULL;
-        struct ec2_route *route = NULL;
+        bool blackhole = strchr(word + 2, '!') != nullptr;
+        bool propagated = strchr(word + 2, '~') != nullptr;
+        struct ec2_route *route = nullptr;
 
         word[2 + len] = '\0';
         route = network_add_route(table, &destination, word + 2);
@@ -58,7 +59,7 @@ read_line(struct network *w, const char *line)
 {
     char kind[16];
     char words[4][AWS_ID_MAX] = {""};
-    struct tgw_peering peering = {0};
+    struct tgw_peering peering = {};
     int used = 0;
     int n = sscanf(line, "%15s %39s %39s%n %39s %39s", kind, words[0], words[1], &used, words[2],
                    words[3]);
@@ -88,7 +89,7 @@ read_network(struct network *w, const char *text)
     char line[256];
     int used = 0;
 
-    *w = (struct network){0};
+    *w = (struct network){};
     for (; sscanf(text, "%255[^\n]\n%n", line, &used) == 1; text += used) {
         (void)snprintf(line + strlen(line), 2, "\n");
         read_line(w, line);
@@ -106,7 +107,7 @@ static const char *const state_names[] = {[OCF_ACTIVE] = "ACTIVE",
 static void
 write_plan(const struct network_plan *p, struct buf *ret)
 {
-    struct err why = {0};
+    struct err why = {};
     enum ocf_state state = link_state(&p->ctx, &why);
 
     for (size_t i = 0; i < p->ctx.links.n; i++) {
@@ -122,7 +123,7 @@ write_plan(const struct network_plan *p, struct buf *ret)
 
             buf_addf(ret, "%s: %s%s %s %s (%s)\n", l->region, l->fit == LINK_MISSING ? "new " : "",
                      l->container, l->address.family == AF_INET ? "4" : "6", l->target,
-                     seen == NULL ? "" : seen->target);
+                     seen == nullptr ? "" : seen->target);
         }
     }
     buf_addf(ret, "%s %s\n", state_names[state], why.text);
@@ -194,7 +195,7 @@ run_cases(const struct plan_case *cases, size_t n)
     struct param_addresses *addresses = &p.t.vip.addresses;
 
     for (size_t i = 0; i < n; i++) {
-        const char *letters = cases[i].destinations != NULL ? cases[i].destinations : "4";
+        const char *letters = cases[i].destinations != nullptr ? cases[i].destinations : "4";
         OCF_BUF struct buf got = BUF_INIT(4096);
         OCF_BUF struct buf wanted = BUF_INIT(4096);
 
@@ -207,7 +208,7 @@ run_cases(const struct plan_case *cases, size_t n)
         network_make_plan(&network, &p);
         write_plan(&p, &got);
         link_clear(&p.ctx);
-        for (size_t k = 0; cases[i].plan[k] != NULL; k++) {
+        for (size_t k = 0; cases[i].plan[k] != nullptr; k++) {
             buf_addf(&wanted, "%s\n", cases[i].plan[k]);
         }
         assert_string_equal(buf_str(&got), buf_str(&wanted));
@@ -215,7 +216,7 @@ run_cases(const struct plan_case *cases, size_t n)
 }
 
 static void
-plan_make_changes_wrong_routes(void **state)
+plan_make_changes_wrong_routes(void **)
 {
     static const struct plan_case cases[] = {
         {.name = "all routes are right", .network = TOKYO_HERE OSAKA_HERE, .plan = {FINE}},
@@ -261,7 +262,6 @@ plan_make_changes_wrong_routes(void **state)
                   "DEGRADED tokyo: rtb-t misroutes " D6 " (to eni-2) (and 1 more problem)"}},
     };
 
-    (void)state;
     run_cases(cases, ARRAY_LEN(cases));
 }
 
@@ -296,7 +296,7 @@ plan_make_changes_wrong_routes(void **state)
     "peer p-op tgw-p tgw-o all-p\n"
 
 static void
-plan_make_paths(void **state)
+plan_make_paths(void **)
 {
     static const struct plan_case cases[] = {
         {.name = "two peerings: the current one of two paths stays",
@@ -359,12 +359,11 @@ plan_make_paths(void **state)
                   "DEGRADED singapore: vpcs-s misroutes " D4 " (to att-s)"}},
     };
 
-    (void)state;
     run_cases(cases, ARRAY_LEN(cases));
 }
 
 static void
-plan_make_missing_routes(void **state)
+plan_make_missing_routes(void **)
 {
     static const struct plan_case cases[] = {
         {.name = "missing in the table of a client and in that of a peering",
@@ -449,12 +448,11 @@ plan_make_missing_routes(void **state)
                   "DEGRADED osaka: vpc-t has no transit gateway (and 3 more problems)"}},
     };
 
-    (void)state;
     run_cases(cases, ARRAY_LEN(cases));
 }
 
 static void
-plan_make_problems(void **state)
+plan_make_problems(void **)
 {
     static const struct plan_case cases[] = {
         {.name = "a propagated route to a wrong target is never changed",
@@ -534,13 +532,12 @@ plan_make_problems(void **state)
                   "DEGRADED osaka: tgw-o has no peering path (to tgw-t) (and 2 more problems)"}},
     };
 
-    (void)state;
     run_cases(cases, ARRAY_LEN(cases));
 }
 
 /* AWS shows the tables of a Transit Gateway only to the account that owns it. */
 static void
-plan_make_hidden_gateways(void **state)
+plan_make_hidden_gateways(void **)
 {
     static const struct plan_case cases[] = {
         {.name = "the node's VPC has a route to a gateway that is not shown",
@@ -562,7 +559,6 @@ plan_make_hidden_gateways(void **state)
                   "DEGRADED tokyo: gateway belongs to another account (shared-t)"}},
     };
 
-    (void)state;
     run_cases(cases, ARRAY_LEN(cases));
 }
 
@@ -575,5 +571,5 @@ main(void)
         cmocka_unit_test(plan_make_hidden_gateways),
     };
 
-    return cmocka_run_group_tests_name("plan", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("plan", tests, nullptr, nullptr);
 }

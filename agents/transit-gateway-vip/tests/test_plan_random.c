@@ -7,13 +7,14 @@
  * OCF_AWS_SEED=N runs only the network of that seed.
  */
 #include "network.h"
+#include "ocf/link.h"
 
-#define NETWORKS  4000
-#define GATEWAYS  (NETWORK_REGIONS * 3)
-#define VPCS      (NETWORK_REGIONS * 3)
-#define LINKS     (GATEWAYS * GATEWAYS / 2)
-#define STEPS_MAX 100
-#define FAR       1000u
+constexpr int NETWORKS = 4000;
+constexpr int GATEWAYS = NETWORK_REGIONS * 3;
+constexpr int VPCS = NETWORK_REGIONS * 3;
+constexpr int LINKS = GATEWAYS * GATEWAYS / 2;
+constexpr int STEPS_MAX = 100;
+constexpr unsigned FAR = 1000;
 #define ENI       "eni-00000001"
 #define OTHER_ENI "eni-00000002"
 
@@ -168,7 +169,7 @@ static void
 make_link(struct truth *t, size_t a, size_t b, const struct chances *c, unsigned *seed)
 {
     struct peering *l = &t->links[t->n_links++];
-    struct tgw_peering peering = {0};
+    struct tgw_peering peering = {};
 
     l->gateway[0] = a;
     l->gateway[1] = b;
@@ -252,7 +253,7 @@ make_routes(struct truth *t, size_t region, const struct chances *c, unsigned *s
 static void
 compute_distances(struct truth *t, bool shown)
 {
-    unsigned(*d)[GATEWAYS] = t->distance[shown ? 1 : 0];
+    unsigned (*d)[GATEWAYS] = t->distance[shown ? 1 : 0];
 
     for (size_t a = 0; a < t->n_gateways; a++) {
         for (size_t b = 0; b < t->n_gateways; b++) {
@@ -292,7 +293,7 @@ make_network(struct truth *t, unsigned *seed)
     unsigned n = 1 + below(seed, NETWORK_REGIONS);
     char name[AWS_REGION_MAX];
 
-    *t = (struct truth){0};
+    *t = (struct truth){};
     for (size_t i = 0; i < ARRAY_LEN(texts); i++) {
         assert_true(addr_parse_cidr(texts[i], &t->destinations[i]));
     }
@@ -392,7 +393,7 @@ attachment_of(const struct truth *t, size_t gateway, const char *id)
             return &r->attachments[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* The TGW at the other end of a peering attachment, and the attachment at that end. */
@@ -440,7 +441,7 @@ enter_node_vpc(const struct truth *t, struct walk *walk, const struct addr *d)
     for (size_t i = 0; i < all->n; i++) {
         const struct ec2_route *r = ec2_find_route(&all->tables[i], d);
 
-        if (r == NULL || !is_of_node(t, 0, &all->tables[i])) {
+        if (r == nullptr || !is_of_node(t, 0, &all->tables[i])) {
             continue;
         }
         n++;
@@ -461,7 +462,7 @@ walk_from(const struct truth *t, size_t gateway, const struct tgw_attachment *en
     for (; walk.hops < STEPS_MAX; walk.hops++) {
         const struct ec2_route_table *table =
             table_of(t, t->gateway_region[gateway], entry->table_id);
-        const struct ec2_route *route = table != NULL ? ec2_find_route(table, d) : NULL;
+        const struct ec2_route *route = table != nullptr ? ec2_find_route(table, d) : nullptr;
 
         if (t->unreachable[t->gateway_region[gateway]]) {
             walk.end = UNREACHABLE;
@@ -469,12 +470,12 @@ walk_from(const struct truth *t, size_t gateway, const struct tgw_attachment *en
         }
         walk.places[walk.n_places++] = entry->id;
         walk.places[walk.n_places++] = entry->table_id[0] != '\0' ? entry->table_id : entry->id;
-        if (route == NULL || route->blackhole) {
+        if (route == nullptr || route->blackhole) {
             return walk;
         }
         walk.propagated |= route->propagated;
         entry = attachment_of(t, gateway, route->target);
-        if (entry == NULL || entry->resource_id[0] == '\0') {
+        if (entry == nullptr || entry->resource_id[0] == '\0') {
             return walk;
         }
         if (resource_id_is(entry->resource_id, "vpc")) {
@@ -547,7 +548,7 @@ read_problem(const struct link *l)
     struct problem p = {.region = l->region};
 
     (void)message_join(e.text, e.advice, p.text, sizeof(p.text));
-    while (strstr(p.text, words[p.kind]) == NULL) {
+    while (strstr(p.text, words[p.kind]) == nullptr) {
         CHECK(++p.kind < KINDS, "%s", p.text);
     }
     if (p.kind == HIDDEN) {
@@ -615,12 +616,12 @@ is_right(const struct truth *t, size_t region, const struct ec2_route_table *tab
 {
     size_t gateway = gateway_of(t, table->tgw_id);
     const struct tgw_attachment *a = attachment_of(t, gateway, target);
-    const struct tgw_attachment *entry = NULL;
+    const struct tgw_attachment *entry = nullptr;
     unsigned distance = gateway_distance(t, gateway, true);
 
     assert_int_equal(region, t->gateway_region[gateway]);
-    if (a == NULL || distance == 0) {
-        return a != NULL && strcmp(a->resource_id, t->vpc_id[0]) == 0;
+    if (a == nullptr || distance == 0) {
+        return a != nullptr && strcmp(a->resource_id, t->vpc_id[0]) == 0;
     }
     return resource_id_is(a->resource_id, "tgw") &&
            gateway_distance(t, cross_peering(t, gateway, target, &entry), true) + 1 == distance;
@@ -650,13 +651,13 @@ apply(struct truth *t, const struct link *l)
     size_t region = region_of(t, l->region);
     struct ec2_route_table *table = network_table(&t->w.regions[region], l->container);
     bool transit = resource_id_is(l->container, "tgw-rtb");
-    struct ec2_route *route = NULL;
+    struct ec2_route *route = nullptr;
 
-    CHECK(table != NULL && !addr_equal(&l->address, &t->destinations[2]), "%s", l->container);
+    CHECK(table != nullptr && !addr_equal(&l->address, &t->destinations[2]), "%s", l->container);
     route = (struct ec2_route *)ec2_find_route(table, &l->address);
-    CHECK((l->fit == LINK_MISSING) == (route == NULL), "%s", l->container);
+    CHECK((l->fit == LINK_MISSING) == (route == nullptr), "%s", l->container);
     seen.changes++;
-    if (route == NULL) {
+    if (route == nullptr) {
         CHECK(t->create && transit, "%s", l->container);
         (void)network_add_route(table, &l->address, l->target);
         seen.creations++;
@@ -680,7 +681,7 @@ check_routes(const struct truth *t, size_t region, const struct addr *d)
         const struct ec2_route_table *table = &r->vpc_tables.tables[i];
         const struct ec2_route *route = ec2_find_route(table, d);
 
-        if (route != NULL &&
+        if (route != nullptr &&
             (is_of_node(t, region, table) || vpc_distance(t, region, table->vpc_id, true) < FAR)) {
             CHECK(!route->blackhole && is_right_of_vpc(t, region, table, route->target), "%s",
                   table->id);
@@ -689,7 +690,7 @@ check_routes(const struct truth *t, size_t region, const struct addr *d)
     for (size_t i = 0; i < r->tgw_tables.n; i++) {
         const struct ec2_route *route = ec2_find_route(&r->tgw_tables.tables[i], d);
 
-        if (route != NULL && !route->propagated && route->target[0] != '\0' &&
+        if (route != nullptr && !route->propagated && route->target[0] != '\0' &&
             gateway_distance(t, gateway_of(t, r->tgw_tables.tables[i].tgw_id), true) < FAR) {
             CHECK(!route->blackhole && is_right(t, region, &r->tgw_tables.tables[i], route->target),
                   "%s", r->tgw_tables.tables[i].id);
@@ -708,7 +709,7 @@ find_problem(const struct plan *p, const char *object, const struct addr *d)
             return problem;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static bool
@@ -731,10 +732,10 @@ is_correct_missing_peering(const struct truth *t, const struct problem *p)
     size_t from = gateway_of(t, p->object);
 
     for (size_t to = 0; to < t->n_gateways; to++) {
-        if (is_attached(t, 0, t->vpc_id[0], to) && strstr(p->text, t->gateway_id[to]) != NULL) {
-            return gateway_distance(t, from, false) == FAR && strstr(p->text, p->object) != NULL &&
-                   strstr(p->text, p->region) != NULL &&
-                   strstr(p->text, t->w.regions[0].name) != NULL;
+        if (is_attached(t, 0, t->vpc_id[0], to) && strstr(p->text, t->gateway_id[to]) != nullptr) {
+            return gateway_distance(t, from, false) == FAR &&
+                   strstr(p->text, p->object) != nullptr && strstr(p->text, p->region) != nullptr &&
+                   strstr(p->text, t->w.regions[0].name) != nullptr;
         }
     }
     return false;
@@ -745,24 +746,25 @@ is_correct(const struct truth *t, const struct problem *p)
 {
     size_t region = region_of(t, p->region);
     const struct ec2_route_table *table = table_of(t, region, p->object);
-    const struct ec2_route *route = table != NULL ? ec2_find_route(table, &p->destination) : NULL;
+    const struct ec2_route *route =
+        table != nullptr ? ec2_find_route(table, &p->destination) : nullptr;
 
     switch (p->kind) {
     case NO_NODE_ROUTE:
         for (size_t i = 0; i < t->w.regions[0].vpc_tables.n; i++) {
             const struct ec2_route_table *of_vpc = &t->w.regions[0].vpc_tables.tables[i];
 
-            if (is_of_node(t, 0, of_vpc) && ec2_find_route(of_vpc, &p->destination) != NULL) {
+            if (is_of_node(t, 0, of_vpc) && ec2_find_route(of_vpc, &p->destination) != nullptr) {
                 return false;
             }
         }
         return region == 0;
     case NO_ROUTE:
-        return !t->create && table != NULL && route == NULL;
+        return !t->create && table != nullptr && route == nullptr;
     case BARRIER:
-        return route != NULL && route->blackhole && route->target[0] == '\0';
+        return route != nullptr && route->blackhole && route->target[0] == '\0';
     case PROPAGATED:
-        return route != NULL && route->propagated;
+        return route != nullptr && route->propagated;
     case NOT_ATTACHED:
         return !is_attached(t, region, p->object, GATEWAYS);
     case NOT_ASSOCIATED:
@@ -804,7 +806,7 @@ static bool
 is_reported(const struct plan *p, const struct walk *walk, const struct addr *d)
 {
     for (size_t i = 0; i < walk->n_places; i++) {
-        if (find_problem(p, walk->places[i], d) != NULL) {
+        if (find_problem(p, walk->places[i], d) != nullptr) {
             return true;
         }
     }
@@ -861,9 +863,9 @@ static void
 check_without_path(const struct truth *t, const struct plan *p, size_t region, const char *vpc_id,
                    const char *target)
 {
-    bool reported = find_problem(p, target, &t->destinations[0]) != NULL ||
-                    find_problem(p, t->vpc_id[0], &t->destinations[0]) != NULL ||
-                    find_problem(p, vpc_id, &t->destinations[0]) != NULL;
+    bool reported = find_problem(p, target, &t->destinations[0]) != nullptr ||
+                    find_problem(p, t->vpc_id[0], &t->destinations[0]) != nullptr ||
+                    find_problem(p, vpc_id, &t->destinations[0]) != nullptr;
 
     for (size_t gateway = 0; gateway < t->n_gateways; gateway++) {
         reported |= is_attached(t, region, vpc_id, gateway) && is_peering_reported(t, p, gateway);
@@ -879,9 +881,9 @@ check_clients(const struct truth *t, const struct plan *p, size_t region, const 
 
     for (size_t i = 0; i < r->vpc_tables.n; i++) {
         const struct ec2_route_table *table = &r->vpc_tables.tables[i];
-        struct walk walk = {0};
+        struct walk walk = {};
 
-        if (ec2_find_route(table, d) != NULL && !is_of_node(t, region, table)) {
+        if (ec2_find_route(table, d) != nullptr && !is_of_node(t, region, table)) {
             unsigned distance = vpc_distance(t, region, table->vpc_id, true);
 
             walk = walk_from_vpc(t, region, table, d);
@@ -895,7 +897,7 @@ check_clients(const struct truth *t, const struct plan *p, size_t region, const 
         const struct tgw_attachment *a = &r->attachments[i];
         const struct ec2_route_table *table = table_of(t, region, a->table_id);
 
-        if (a->resource_id[0] == '\0' && table != NULL && ec2_find_route(table, d) != NULL) {
+        if (a->resource_id[0] == '\0' && table != nullptr && ec2_find_route(table, d) != nullptr) {
             size_t gateway = gateway_of(t, a->tgw_id);
             struct walk walk = walk_from(t, gateway, a, d);
 
@@ -909,7 +911,7 @@ static void
 check_second_plan(const struct truth *t, struct plan *p)
 {
     size_t n_problems = p->n_problems;
-    struct err why = {0};
+    struct err why = {};
 
     make_plan(t, p);
     for (size_t i = 0; i < t->w.n; i++) {
@@ -948,13 +950,12 @@ check_network(unsigned seed)
 }
 
 static void
-plan_make_random_networks(void **state)
+plan_make_random_networks(void **)
 {
     const char *text = getenv("OCF_AWS_SEED");
     unsigned seed = 0;
 
-    (void)state;
-    if (text != NULL) {
+    if (text != nullptr) {
         assert_int_equal(sscanf(text, "%u", &seed), 1);
         check_network(seed);
         return;
@@ -983,5 +984,5 @@ main(void)
         cmocka_unit_test(plan_make_random_networks),
     };
 
-    return cmocka_run_group_tests_name("plan_random", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("plan_random", tests, nullptr, nullptr);
 }

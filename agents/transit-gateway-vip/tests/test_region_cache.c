@@ -45,7 +45,7 @@ region_cache_get_put_keep_the_format(void **state)
     OCF_BUF struct buf text = BUF_INIT(4096);
     FAKE_INSTANCE ctx;
 
-    fake_instance_init(f, &ctx, NULL);
+    fake_instance_init(f, &ctx, nullptr);
     f->mono_ms = 1000;
     put(&ctx, KEY, INVENTORY);
     region_cache_get(&ctx, &r);
@@ -77,7 +77,7 @@ region_cache_get_expires_after_five_minutes(void **state)
     struct fake *f = *state;
     FAKE_INSTANCE ctx;
 
-    fake_instance_init(f, &ctx, NULL);
+    fake_instance_init(f, &ctx, nullptr);
     put(&ctx, KEY, INVENTORY);
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         f->mono_ms = cases[i].now_ms;
@@ -111,7 +111,7 @@ region_cache_get_misses_for_malformed_entries(void **state)
     struct fake *f = *state;
     FAKE_INSTANCE ctx;
 
-    fake_instance_init(f, &ctx, NULL);
+    fake_instance_init(f, &ctx, nullptr);
     f->mono_ms = 0;
     put(&ctx, KEY, "at 0\n");
     assert_true(is_cached(&ctx, OSAKA));
@@ -129,7 +129,7 @@ region_cache_put_and_get_names(void **state)
     struct param_ids found;
     FAKE_INSTANCE ctx;
 
-    fake_instance_init(*state, &ctx, NULL);
+    fake_instance_init(*state, &ctx, nullptr);
     assert_int_equal(region_cache_get_names(&ctx).n, 0);
     region_cache_put_names(&ctx, &two);
     found = region_cache_get_names(&ctx);
@@ -153,5 +153,5 @@ main(void)
         FAKE_TEST(region_cache_put_and_get_names),
     };
 
-    return cmocka_run_group_tests_name("region_cache", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("region_cache", tests, nullptr, nullptr);
 }

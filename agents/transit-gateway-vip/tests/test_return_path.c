@@ -107,24 +107,25 @@ return_path_check_follows_the_path_to_each_client(void **state)
         const char *command; /* a part of the output; NULL: none */
     } cases[] = {
         {"routes to the network", ITEM(NETWORK, "transitGatewayId", TGW_T), LEADS(PEER),
-         LEADS(ATTACH_O), 0, "ok: " TOKYO ": replies reach " CLIENT "\n", NULL},
+         LEADS(ATTACH_O), 0, "ok: " TOKYO ": replies reach " CLIENT "\n", nullptr},
         {"a route to a larger network", ITEM("10.0.0.0/8", "transitGatewayId", TGW_T),
          ROUTE("10.0.0.0/8", PEER, "active"), LEADS(ATTACH_O), 0,
-         "ok: " TOKYO ": replies reach " CLIENT "\n", NULL},
+         "ok: " TOKYO ": replies reach " CLIENT "\n", nullptr},
         {"routes to parts of the network",
          ITEM("10.2.0.0/17", "transitGatewayId", TGW_T)
              ITEM("10.2.128.0/17", "transitGatewayId", TGW_T),
-         LEADS(PEER), LEADS(ATTACH_O), 0, "ok: ", NULL},
-        {"no route in the VPC", "", NULL, NULL, 1,
+         LEADS(PEER), LEADS(ATTACH_O), 0, "ok: ", nullptr},
+        {"no route in the VPC", "", nullptr, nullptr, 1,
          "ERROR: " TOKYO ": replies to clients stop at " RTB_T " (no route to " CLIENT,
          "aws ec2 create-route --region " TOKYO " --route-table-id " RTB_T
          " --destination-cidr-block " NETWORK " --transit-gateway-id " TGW_T "\n"},
-        {"a route to the internet", ITEM("0.0.0.0/0", "gatewayId", "igw-0000000a"), NULL, NULL, 1,
+        {"a route to the internet", ITEM("0.0.0.0/0", "gatewayId", "igw-0000000a"), nullptr,
+         nullptr, 1,
          "ERROR: " TOKYO ": replies to clients stop at " RTB_T " (a wrong route to " CLIENT,
          "--transit-gateway-id " TGW_T "\n"},
-        {"a VPC peering", ITEM(NETWORK, "vpcPeeringConnectionId", "pcx-0000000a"), NULL, NULL, 0,
-         "", NULL},
-        {"no route in the first TGW", ITEM(NETWORK, "transitGatewayId", TGW_T), NOWHERE, NULL, 1,
+        {"a VPC peering", ITEM(NETWORK, "vpcPeeringConnectionId", "pcx-0000000a"), nullptr, nullptr,
+         0, "", nullptr},
+        {"no route in the first TGW", ITEM(NETWORK, "transitGatewayId", TGW_T), NOWHERE, nullptr, 1,
          "ERROR: " TOKYO ": replies to clients stop at " TGW_RTB_T " (no route to " CLIENT,
          "aws ec2 create-transit-gateway-route --region " TOKYO
          " --transit-gateway-route-table-id " TGW_RTB_T " --destination-cidr-block " NETWORK
@@ -134,15 +135,16 @@ return_path_check_follows_the_path_to_each_client(void **state)
          "ERROR: " OSAKA ": replies to clients stop at " TGW_RTB_O " (no route to " CLIENT,
          "--transit-gateway-attachment-id " ATTACH_O "\n"},
         {"a blackhole", ITEM(NETWORK, "transitGatewayId", TGW_T), ROUTE(NETWORK, PEER, "blackhole"),
-         NULL, 1,
+         nullptr, 1,
          "ERROR: " TOKYO ": replies to clients stop at " TGW_RTB_T " (a blackhole route to " CLIENT,
          PEER "\n"},
         {"a route to an unknown attachment", ITEM(NETWORK, "transitGatewayId", TGW_T),
-         LEADS("tgw-attach-000000ff"), NULL, 1,
+         LEADS("tgw-attach-000000ff"), nullptr, 1,
          "ERROR: " TOKYO ": replies to clients stop at " TGW_RTB_T " (a wrong route to " CLIENT,
          PEER "\n"},
-        {"a route to another VPC", ITEM(NETWORK, "transitGatewayId", TGW_T), LEADS(ATTACH_T), NULL,
-         1, "ERROR: " TOKYO ": replies to clients stop at " TGW_RTB_T " (a wrong route to " CLIENT,
+        {"a route to another VPC", ITEM(NETWORK, "transitGatewayId", TGW_T), LEADS(ATTACH_T),
+         nullptr, 1,
+         "ERROR: " TOKYO ": replies to clients stop at " TGW_RTB_T " (a wrong route to " CLIENT,
          PEER "\n"},
     };
     struct fake *f = *state;
@@ -167,11 +169,11 @@ return_path_check_follows_the_path_to_each_client(void **state)
                     {AT(TOKYO),
                      .body = "Filter.2.Name=association.subnet-id&Filter.2.Value.1=" FAKE_SUBNET,
                      .status = 200, .answer = own});
-        if (cases[i].tokyo != NULL) {
+        if (cases[i].tokyo != nullptr) {
             FAKE_SCRIPT(f, {AT(TOKYO), .body = "Filter.1.Value.1=10.2.0.0%2F32", .status = 200,
                             .answer = cases[i].tokyo});
         }
-        if (cases[i].osaka != NULL) {
+        if (cases[i].osaka != nullptr) {
             FAKE_SCRIPT(f, {AT(OSAKA), .body = "Filter.1.Name=route-search.longest-prefix-match",
                             .status = 200, .answer = cases[i].osaka});
         }
@@ -179,7 +181,7 @@ return_path_check_follows_the_path_to_each_client(void **state)
         assert_int_equal(code, cases[i].code);
         assert_int_equal(strncmp(output, cases[i].output, strlen(cases[i].output)), 0);
         assert_true(cases[i].output[0] != '\0' || output[0] == '\0');
-        if (cases[i].command != NULL) {
+        if (cases[i].command != nullptr) {
             assert_non_null(strstr(output, cases[i].command));
         }
     }
@@ -264,5 +266,5 @@ main(void)
         FAKE_TEST(return_path_check_reports_failed_requests),
     };
 
-    return cmocka_run_group_tests_name("return_path", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("return_path", tests, nullptr, nullptr);
 }

@@ -76,22 +76,12 @@
 #define AT(region) .url = "ec2." region "."
 #define DENIED     .status = 403, .answer = FAKE_EC2_ERROR("UnauthorizedOperation", "m")
 #define GIVES(region, what, text)                                                                  \
-    {                                                                                              \
-        AT(region), .body = "Action=" what, .times = FAKE_ALWAYS, .status = 200, .answer = (text)  \
-    }
+    {AT(region), .body = "Action=" what, .times = FAKE_ALWAYS, .status = 200, .answer = (text)}
 #define GIVES_ONCE(region, what, text)                                                             \
-    {                                                                                              \
-        AT(region), .body = "Action=" what, .status = 200, .answer = (text)                        \
-    }
-#define HANGS(region)                                                                              \
-    {                                                                                              \
-        AT(region), .times = FAKE_ALWAYS, .takes_ms = 60000                                        \
-    }
+    {AT(region), .body = "Action=" what, .status = 200, .answer = (text)}
+#define HANGS(region) {AT(region), .times = FAKE_ALWAYS, .takes_ms = 60000}
 #define TAKES_WRITES(region)                                                                       \
-    {                                                                                              \
-        AT(region), .body = "Action=Replace", .times = FAKE_ALWAYS, .status = 200,                 \
-                    .answer = "<R/>"                                                               \
-    }
+    {AT(region), .body = "Action=Replace", .times = FAKE_ALWAYS, .status = 200, .answer = "<R/>"}
 
 /* NAME_IS is the inventory of a region, and NAME_LEADS its routes. */
 #define TOKYO_IS                                                                                   \
@@ -264,7 +254,7 @@ n_with(const struct action *a, const char *part)
     for (size_t i = a->first_request; i < a->f->n_requests; i++) {
         const struct fake_request *q = &a->f->requests[i];
 
-        n += strstr(q->url, part) != NULL || strstr(q->body, part) != NULL;
+        n += strstr(q->url, part) != nullptr || strstr(q->body, part) != nullptr;
     }
     return n;
 }
@@ -279,7 +269,7 @@ n_round_trips(const struct action *a, const char *region)
     for (size_t i = a->first_request; i < a->f->n_requests; i++) {
         const struct fake_request *q = &a->f->requests[i];
 
-        if (strstr(q->url, region) != NULL && q->batch != last) {
+        if (strstr(q->url, region) != nullptr && q->batch != last) {
             n++;
             last = q->batch;
         }
@@ -296,7 +286,7 @@ batch_of(const struct action *a, const char *region, const char *action, bool la
     for (size_t i = a->first_request; i < a->f->n_requests && (last || batch == 0); i++) {
         const struct fake_request *q = &a->f->requests[i];
 
-        if (strstr(q->url, region) != NULL && strstr(q->body, action) != NULL) {
+        if (strstr(q->url, region) != nullptr && strstr(q->body, action) != nullptr) {
             batch = q->batch;
         }
     }
@@ -743,7 +733,7 @@ takeover_monitor_reports_the_region_before_the_problem(void **state)
         enum ocf_state state;
         const char *text;
     } cases[] = {
-        {"all routes lead to this node", {{.url = NULL}}, OCF_ACTIVE, ""},
+        {"all routes lead to this node", {{.url = nullptr}}, OCF_ACTIVE, ""},
         {"another region leads elsewhere",
          {GIVES_ONCE(OSAKA, "SearchTransitGatewayRoutes", ROUTE(ELSEWHERE))},
          OCF_DEGRADED,
@@ -773,7 +763,7 @@ takeover_monitor_reports_the_region_before_the_problem(void **state)
 
         print_message("  %s\n", cases[i].name);
         begin_action(&a, state, OCF_OP_MONITOR);
-        if (cases[i].rules[0].url != NULL) {
+        if (cases[i].rules[0].url != nullptr) {
             fake_script(a.f, cases[i].rules, 1);
         }
         FAKE_SCRIPT(a.f, TOKYO_IS_RIGHT, OSAKA_IS_LAST, OSAKA_LEADS(PEER_TO));
@@ -864,7 +854,7 @@ takeover_monitor_reports_a_lost_route(void **state)
         ACTION a;
 
         begin_action(&a, state, OCF_OP_MONITOR);
-        fake_script(a.f, cases[i].osaka, cases[i].osaka[1].url == NULL ? 1 : 2);
+        fake_script(a.f, cases[i].osaka, cases[i].osaka[1].url == nullptr ? 1 : 2);
         FAKE_SCRIPT(a.f, TOKYO_IS_RIGHT, OSAKA_IS_LAST);
         assert_int_equal(monitor(&a), cases[i].state);
         assert_begins(a.e.text, cases[i].text);
@@ -965,7 +955,7 @@ takeover_monitor_keeps_deferred_writes_of_an_unreachable_region(void **state)
 #define TOKYO_DRIFTS TOKYO_IS, TOKYO_LEADS(FAKE_ENI, PEER_TO), TAKES_WRITES(TOKYO)
 #define ONLY_SINGAPORE_IS_LOST                                                                     \
     OSAKA_LEADS_ON, OSAKA_LEADS(ATTACH_O), TAKES_WRITES(OSAKA), HANGS(SINGAPORE)
-#define GOES_ON NULL
+#define GOES_ON nullptr
 
 static void
 takeover_defers_and_writes_lost_regions(void **state)
@@ -995,7 +985,7 @@ takeover_defers_and_writes_lost_regions(void **state)
          GOES_ON,
          MONITOR,
          {OSAKA_LEADS(PEER_TO), ALL_ANSWER},
-         NULL,
+         nullptr,
          {PEER_OS},
          ""},
 
@@ -1012,7 +1002,7 @@ takeover_defers_and_writes_lost_regions(void **state)
          {TOKYO_IS_RIGHT, HANGS(OSAKA)},
          OSAKA ": ",
          .after = "*\n" OSAKA "\n"},
-        {"all of them answer", GOES_ON, MONITOR, {ALL_ANSWER}, NULL, {PEER_TO, PEER_OS}, ""},
+        {"all of them answer", GOES_ON, MONITOR, {ALL_ANSWER}, nullptr, {PEER_TO, PEER_OS}, ""},
 
         {"a deferred region is read even if no known peering leads to it",
          OSAKA "\n" SINGAPORE "\n",
@@ -1062,7 +1052,7 @@ takeover_defers_and_writes_lost_regions(void **state)
          {TOKYO_IS_RIGHT, ONLY_SINGAPORE_IS_LOST},
          .after = OSAKA_ROUTE(ATTACH_O)},
     };
-    const char *resource = NULL;
+    const char *resource = nullptr;
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         size_t n = 0;
@@ -1075,16 +1065,16 @@ takeover_defers_and_writes_lost_regions(void **state)
         if (cases[i].before != GOES_ON && strcmp(cases[i].before, "-") != 0) {
             store(&a, cases[i].before);
         }
-        for (const struct fake_rule *rule = cases[i].aws; rule->url != NULL; rule++) {
+        for (const struct fake_rule *rule = cases[i].aws; rule->url != nullptr; rule++) {
             fake_script(a.f, rule, 1);
         }
         if (cases[i].action == MONITOR) {
-            assert_int_equal(monitor(&a), cases[i].reason == NULL ? OCF_ACTIVE : OCF_DEGRADED);
-            assert_begins(a.e.text, cases[i].reason == NULL ? "" : cases[i].reason);
+            assert_int_equal(monitor(&a), cases[i].reason == nullptr ? OCF_ACTIVE : OCF_DEGRADED);
+            assert_begins(a.e.text, cases[i].reason == nullptr ? "" : cases[i].reason);
         } else {
             assert_int_equal(cases[i].action == START ? start(&a) : repair(&a), 0);
         }
-        for (; cases[i].written[n] != NULL; n++) {
+        for (; cases[i].written[n] != nullptr; n++) {
             assert_int_equal(n_with(&a, cases[i].written[n]), 1);
         }
         assert_int_equal(n_with(&a, "Action=Replace"), n);
@@ -1358,5 +1348,5 @@ main(void)
 
     /* Do not ask a cluster that runs on this host. */
     (void)setenv("PATH", "/nonexistent", 1);
-    return cmocka_run_group_tests_name("takeover", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("takeover", tests, nullptr, nullptr);
 }

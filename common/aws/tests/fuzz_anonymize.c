@@ -4,8 +4,8 @@
 
 #include "aws/anonymize.h"
 
-#define TEXT_MAX (1024 * 1024)
-#define SECRET   "Zq7Zq7"
+constexpr int TEXT_MAX = 1024 * 1024;
+#define SECRET "Zq7Zq7"
 
 FUZZ_XML_MUTATOR
 
@@ -23,7 +23,7 @@ hide_secret(const char *element, const char *text)
     buf_add_xml(&xml, text + strlen(text) / 2);
     BUF_CAT(&xml, "</", element, ">");
     anonymize_xml(&seen, xml.data, xml.len, &out);
-    FUZZ_CHECK(strstr(buf_str(&out), SECRET) == NULL);
+    FUZZ_CHECK(strstr(buf_str(&out), SECRET) == nullptr);
 }
 
 void
@@ -31,11 +31,11 @@ fuzz_run(const char *text, size_t len, struct buf *trace)
 {
     OCF_BUF struct buf seen = BUF_INIT_SECRET(TEXT_MAX);
     OCF_BUF struct buf out = BUF_INIT(TEXT_MAX);
-    OCF_XML struct xml_document *doc = NULL;
+    OCF_XML struct xml_document *doc = nullptr;
 
     anonymize_xml(&seen, text, len, &out);
     if (out.len > 0 && out.data[0] == '<' && !out.overflowed) {
-        FUZZ_CHECK(xml_parse(out.data, out.len, &doc, NULL) == 0);
+        FUZZ_CHECK(xml_parse(out.data, out.len, &doc, nullptr) == 0);
     }
     anonymize_form(&seen, text, &out);
     anonymize_path(&seen, text, &out);

@@ -18,14 +18,14 @@ call(struct aws_call *c, const char *text, size_t len, struct buf *trace)
     int rc = aws_call_all(fuzz_answers(text, len), c, 1, fuzz_deadline());
 
     FUZZ_CHECK(c->error.code == rc);
-    FUZZ_CHECK((rc == 0) == (c->answer != NULL));
+    FUZZ_CHECK((rc == 0) == (c->answer != nullptr));
     if (rc < 0) {
         fuzz_error(trace, rc, &c->error);
         /* A write that went out, and nobody knows what became of it, is not made again. */
         FUZZ_CHECK(c->write || rc != -ERR_UNCERTAIN);
         FUZZ_CHECK(!c->write || (rc != -ERR_TIMEOUT && rc != -ERR_NETWORK && rc != -ERR_TOO_BIG));
     } else {
-        fuzz_say(trace, "%s\n", xml_name(xml_root(c->answer, NULL)));
+        fuzz_say(trace, "%s\n", xml_name(xml_root(c->answer, nullptr)));
     }
     aws_call_done(c);
 }

@@ -24,8 +24,8 @@ struct variable {
 static void
 set_environment(const struct variable *variables, bool set)
 {
-    for (const struct variable *v = variables; v->name != NULL; v++) {
-        fake_env(v->name, set ? v->value : NULL);
+    for (const struct variable *v = variables; v->name != nullptr; v++) {
+        fake_env(v->name, set ? v->value : nullptr);
     }
 }
 
@@ -48,9 +48,9 @@ get(struct imds *imds, const char *file, const char *text, size_t len, struct bu
     const struct aws_session *session = fuzz_answers(text, len);
     struct credential_chain cold;
     struct credential_chain warm;
-    const struct aws_credentials *got = NULL;
-    const struct aws_credentials *again = NULL;
-    struct err e = {0};
+    const struct aws_credentials *got = nullptr;
+    const struct aws_credentials *again = nullptr;
+    struct err e = {};
     int rc = 0;
 
     credentials_init(&cold, options, session, imds);
@@ -93,29 +93,28 @@ get_by_environment(struct imds *imds, const char *file, const char *text, size_t
     const char *piece = "";
     size_t piece_len = 0;
     char line[256] = "";
-    const struct variable container[] = {{"AWS_CONTAINER_CREDENTIALS_RELATIVE_URI", CONTAINER},
-                                         {0}};
+    const struct variable container[] = {{"AWS_CONTAINER_CREDENTIALS_RELATIVE_URI", CONTAINER}, {}};
     const struct variable elsewhere[] = {{"AWS_CONTAINER_CREDENTIALS_FULL_URI", line},
                                          {"AWS_CONTAINER_AUTHORIZATION_TOKEN", line},
-                                         {0}};
+                                         {}};
     const struct variable guarded[] = {{"AWS_CONTAINER_CREDENTIALS_RELATIVE_URI", CONTAINER},
                                        {"AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE", file},
-                                       {0}};
+                                       {}};
     const struct variable identity[] = {
-        {"AWS_ROLE_ARN", ROLE}, {"AWS_WEB_IDENTITY_TOKEN_FILE", file}, {0}};
+        {"AWS_ROLE_ARN", ROLE}, {"AWS_WEB_IDENTITY_TOKEN_FILE", file}, {}};
     const struct variable keys[] = {
-        {"AWS_ACCESS_KEY_ID", line}, {"AWS_SECRET_ACCESS_KEY", line}, {0}};
+        {"AWS_ACCESS_KEY_ID", line}, {"AWS_SECRET_ACCESS_KEY", line}, {}};
     const struct variable *const all[] = {container, elsewhere, guarded, identity, keys};
 
     set_environment(container, true);
-    get(imds, NULL, text, len, trace);
+    get(imds, nullptr, text, len, trace);
     set_environment(container, false);
     FUZZ_CHECK(fuzz_next_piece(&text, &len, &piece, &piece_len));
     write_file(file, piece, piece_len);
     (void)snprintf(line, sizeof(line), "%.*s", (int)strcspn(piece, "\n"), piece);
     for (size_t i = 0; i < ARRAY_LEN(all); i++) {
         set_environment(all[i], true);
-        get(imds, NULL, text == NULL ? "" : text, len, trace);
+        get(imds, nullptr, text == nullptr ? "" : text, len, trace);
         set_environment(all[i], false);
     }
 }
@@ -123,14 +122,14 @@ get_by_environment(struct imds *imds, const char *file, const char *text, size_t
 void
 fuzz_run(const char *text, size_t len, struct buf *trace)
 {
-    char path[sizeof(((struct cache *)NULL)->dir) + sizeof("/" FILE_NAME)];
+    char path[sizeof(((struct cache *)nullptr)->dir) + sizeof("/" FILE_NAME)];
     FAKE_INSTANCE ctx;
     struct imds imds;
 
     fuzz_node(&ctx);
     imds_init(&imds, fuzz_transport(), &ctx.cache, FAKE_IMDS);
     (void)snprintf(path, sizeof(path), "%s/" FILE_NAME, ctx.cache.dir);
-    get(&imds, NULL, text, len, trace);
+    get(&imds, nullptr, text, len, trace);
     write_file(path, text, len);
     get(&imds, path, text, len, trace);
     get_by_environment(&imds, path, text, len, trace);

@@ -5,13 +5,12 @@
 #include "aws/dns_name.h"
 
 void
-fuzz_run(const char *text, size_t len, struct buf *trace)
+fuzz_run(const char *text, size_t, struct buf *trace)
 {
     char name[DNS_NAME_MAX] = "untouched";
     char again[DNS_NAME_MAX];
     char resolver[DNS_NAME_MAX];
 
-    (void)len;
     if (!dns_name_canonical(text, name)) {
         FUZZ_CHECK(strcmp(name, "untouched") == 0);
         return;
@@ -19,7 +18,7 @@ fuzz_run(const char *text, size_t len, struct buf *trace)
     FUZZ_CHECK(strlen(name) < DNS_NAME_MAX && name[strlen(name) - 1] == '.');
     FUZZ_CHECK(dns_name_canonical(name, again) && strcmp(name, again) == 0);
     FUZZ_CHECK(dns_name_is_within(name, name));
-    for (const char *dot = strchr(name, '.'); dot != NULL && dot[1] != '\0';
+    for (const char *dot = strchr(name, '.'); dot != nullptr && dot[1] != '\0';
          dot = strchr(dot + 1, '.')) {
         FUZZ_CHECK(dns_name_is_within(name, dot + 1) && !dns_name_is_within(dot + 1, name));
     }

@@ -23,7 +23,7 @@ check_table(const struct ec2_route_table *t, const struct ec2_table_query *q, st
         for (size_t k = 0; k < q->n_destinations; k++) {
             wanted = wanted || addr_equal(&q->destinations[k], &r->destination);
         }
-        FUZZ_CHECK(wanted && ec2_find_route(t, &r->destination) != NULL);
+        FUZZ_CHECK(wanted && ec2_find_route(t, &r->destination) != nullptr);
         fuzz_word(r->target);
         fuzz_say_addr(trace, &r->destination);
         fuzz_say(trace, "%s %d\n", r->target, r->blackhole);
@@ -34,11 +34,11 @@ static void
 read_tables(const char *text, size_t len, const struct ec2_table_query *q, struct buf *trace)
 {
     OCF_CLEANUP(ec2_route_tables_done) struct ec2_route_tables t = {.n = 0};
-    struct err e = {0};
+    struct err e = {};
     int rc = ec2_describe_route_tables(fuzz_answers(text, len), q, &t, fuzz_deadline(), &e);
 
     if (rc < 0) {
-        FUZZ_CHECK(t.n == 0 && t.tables == NULL);
+        FUZZ_CHECK(t.n == 0 && t.tables == nullptr);
         fuzz_error(trace, rc, &e);
         return;
     }
@@ -55,7 +55,7 @@ static void
 read_eni(const char *text, size_t len, struct buf *trace)
 {
     bool is_on = false;
-    struct err e = {0};
+    struct err e = {};
     int rc = ec2_get_source_dest_check(fuzz_answers(text, len), ENI, &is_on, fuzz_deadline(), &e);
 
     if (rc < 0) {

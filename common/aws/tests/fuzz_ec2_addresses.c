@@ -14,7 +14,7 @@ read_elastic_ip(const char *text, size_t len, const char *allocation_id,
                 const struct addr *public_ip, struct buf *trace)
 {
     struct ec2_elastic_ip ip = {.eni_id = "untouched"};
-    struct err e = {0};
+    struct err e = {};
     int rc = ec2_describe_elastic_ip(fuzz_answers(text, len), allocation_id, public_ip, &ip,
                                      fuzz_deadline(), &e);
 
@@ -39,7 +39,7 @@ static void
 find_owners(const char *text, size_t len, const struct addr *addrs, size_t n, struct buf *trace)
 {
     struct ec2_address_owner holders[4] = {{.eni_id = "untouched"}};
-    struct err e = {0};
+    struct err e = {};
     int rc = ec2_find_address_owners(fuzz_answers(text, len), VPC, addrs, n, holders,
                                      fuzz_deadline(), &e);
 

@@ -13,11 +13,11 @@ void
 fuzz_run(const char *text, size_t len, struct buf *trace)
 {
     OCF_CLEANUP(elbv2_targets_done) struct elbv2_targets t = {.n = 0};
-    struct err e = {0};
+    struct err e = {};
     int rc = elbv2_describe_target_health(fuzz_answers(text, len), ARN, &t, fuzz_deadline(), &e);
 
     if (rc < 0) {
-        FUZZ_CHECK(t.n == 0 && t.items == NULL);
+        FUZZ_CHECK(t.n == 0 && t.items == nullptr);
         fuzz_error(trace, rc, &e);
         return;
     }

@@ -9,7 +9,7 @@ parse_url(const char *text, struct buf *trace)
 {
     struct http_url u = {.host = "untouched"};
     struct http_url again;
-    struct err e = {0};
+    struct err e = {};
     char base[HTTP_URL_MAX];
     int rc = http_url_parse(text, &u, &e);
 
@@ -36,7 +36,7 @@ resolve(const char *text, struct buf *trace)
 
     for (unsigned i = 0; i < 4 * ARRAY_LEN(services); i++) {
         struct endpoint found = {.host = "untouched"};
-        struct err e = {0};
+        struct err e = {};
         int rc = endpoint_resolve(services[i / 4], text, i % 4, &found, &e);
 
         if (rc < 0) {
@@ -47,7 +47,7 @@ resolve(const char *text, struct buf *trace)
         FUZZ_CHECK(found.host[strspn(found.host, "abcdefghijklmnopqrstuvwxyz0123456789-.")] ==
                    '\0');
         FUZZ_CHECK(strncmp(found.host, services[i / 4], strlen(services[i / 4])) == 0);
-        FUZZ_CHECK(strchr(found.signing_region, '.') == NULL && found.signing_region[0] != '\0');
+        FUZZ_CHECK(strchr(found.signing_region, '.') == nullptr && found.signing_region[0] != '\0');
         fuzz_say(trace, "%s %s\n", found.host, found.signing_region);
     }
 }
@@ -73,12 +73,11 @@ call(const char *url, const char *region, struct buf *trace)
 }
 
 void
-fuzz_run(const char *text, size_t len, struct buf *trace)
+fuzz_run(const char *text, size_t, struct buf *trace)
 {
-    (void)len;
     parse_url(text, trace);
     resolve(text, trace);
-    call(NULL, text, trace);
+    call(nullptr, text, trace);
     if (strncmp(text, "https://", 8) == 0) {
         call(text, FAKE_REGION, trace);
     }

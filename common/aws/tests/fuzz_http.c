@@ -8,7 +8,7 @@
 #include <pthread.h>
 #include <sys/socket.h>
 
-#define MAX_ANSWER 1024
+constexpr int MAX_ANSWER = 1024;
 
 static const char *raw;
 static size_t raw_len;
@@ -31,13 +31,12 @@ open_port(void)
 
 /* Answer one request, which is read whole: or its rest would break the connection. */
 static void *
-serve(void *arg)
+serve(void *)
 {
     char request[4096];
     size_t len = 0;
-    int fd = accept4(listening, NULL, NULL, SOCK_CLOEXEC);
+    int fd = accept4(listening, nullptr, nullptr, SOCK_CLOEXEC);
 
-    (void)arg;
     FUZZ_CHECK(fd >= 0);
     while (len < 4 || memcmp(request + len - 4, "\r\n\r\n", 4) != 0) {
         ssize_t n = recv(fd, request + len, sizeof(request) - len, 0);
@@ -47,7 +46,7 @@ serve(void *arg)
     }
     (void)!send(fd, raw, raw_len, MSG_NOSIGNAL);
     (void)close(fd);
-    return NULL;
+    return nullptr;
 }
 
 static void
@@ -69,7 +68,7 @@ check(const struct http_exchange *x, struct buf *trace)
 void
 fuzz_run(const char *text, size_t len, struct buf *trace)
 {
-    static const struct http_options options = {.proxy = NULL};
+    static const struct http_options options = {.proxy = nullptr};
     struct http_exchange x = {.request = {.method = "GET",
                                           .url = url,
                                           .max_answer = MAX_ANSWER,
@@ -78,7 +77,7 @@ fuzz_run(const char *text, size_t len, struct buf *trace)
                                           .fresh = true}};
     struct http_exchange *const all[] = {&x};
     struct http_transport transport;
-    struct err e = {0};
+    struct err e = {};
     pthread_t server;
 
     if (listening < 0) {
@@ -87,11 +86,11 @@ fuzz_run(const char *text, size_t len, struct buf *trace)
     raw = text;
     raw_len = len;
     FUZZ_CHECK(http_open(&options, &transport, &e) == 0);
-    FUZZ_CHECK(pthread_create(&server, NULL, serve, NULL) == 0);
+    FUZZ_CHECK(pthread_create(&server, nullptr, serve, nullptr) == 0);
     FUZZ_CHECK(transport.send(transport.arg, all, 1,
-                              deadline_in(&clock_system, NULL, FUZZ_PATIENCE_MS, -1)) == 0);
+                              deadline_in(&clock_system, nullptr, FUZZ_PATIENCE_MS, -1)) == 0);
     FUZZ_CHECK(x.error.code != -ERR_CONNECT);
-    FUZZ_CHECK(pthread_join(server, NULL) == 0);
+    FUZZ_CHECK(pthread_join(server, nullptr) == 0);
     check(&x, trace);
     http_exchange_done(&x);
     http_close(&transport);

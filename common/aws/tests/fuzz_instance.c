@@ -6,6 +6,7 @@
 #include "tests/fuzz.h"
 
 #include "aws/instance.h"
+#include "ocf/client.h"
 
 static void
 ask_word(struct ocf_ctx *ctx, const char *text, size_t len,
@@ -14,8 +15,8 @@ ask_word(struct ocf_ctx *ctx, const char *text, size_t len,
 {
     OCF_BUF struct buf first = BUF_INIT(512);
     OCF_BUF struct buf second = BUF_INIT(512);
-    struct ec2_instance *n = NULL;
-    struct err e = {0};
+    struct ec2_instance *n = nullptr;
+    struct err e = {};
     int rc = 0;
 
     (void)fuzz_answers(text, len);
@@ -39,8 +40,8 @@ ask_nic(struct ocf_ctx *ctx, const char *text, size_t len, struct buf *trace)
 {
     struct instance_nic nic = {.eni_id = "untouched"};
     struct instance_nic again;
-    struct ec2_instance *n = NULL;
-    struct err e = {0};
+    struct ec2_instance *n = nullptr;
+    struct err e = {};
     int rc = 0;
 
     (void)fuzz_answers(text, len);
@@ -67,8 +68,8 @@ ask_addresses(struct ocf_ctx *ctx, const char *text, size_t len, struct buf *tra
     static const char *const leaves[] = {"local-ipv4s", "ipv6s", "public-ipv4s"};
     struct instance_nic nic = {.link = {.name = FAKE_LINK, .mac = FAKE_MAC}, .eni_id = FAKE_ENI};
     struct addr_list list = {.n = 12345};
-    struct ec2_instance *n = NULL;
-    struct err e = {0};
+    struct ec2_instance *n = nullptr;
+    struct err e = {};
     struct addr primary;
     int rc = 0;
 
@@ -96,10 +97,10 @@ ask_addresses(struct ocf_ctx *ctx, const char *text, size_t len, struct buf *tra
 void
 fuzz_run(const char *text, size_t len, struct buf *trace)
 {
-    static void (*const questions[])(struct ocf_ctx * ctx, const char *text, size_t len,
+    static void (*const questions[])(struct ocf_ctx *ctx, const char *text, size_t len,
                                      struct buf *trace) = {ask_nic, ask_addresses};
-    static int (*const words[])(struct ec2_instance * n, struct deadline d, struct buf * ret,
-                                struct err * e) = {instance_region, instance_id};
+    static int (*const words[])(struct ec2_instance *n, struct deadline d, struct buf *ret,
+                                struct err *e) = {instance_region, instance_id};
 
     for (size_t i = 0; i < ARRAY_LEN(questions); i++) {
         FAKE_INSTANCE ctx;

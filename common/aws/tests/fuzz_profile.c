@@ -13,12 +13,12 @@ static const char *const keys[] = {"aws_access_key_id", "aws_secret_access_key",
 static void
 check_value(const char *value, bool exists, struct buf *trace)
 {
-    if (value != NULL) {
-        FUZZ_CHECK(exists && value[0] != '\0' && strpbrk(value, "\r\n") == NULL);
-        FUZZ_CHECK(strchr(" \t", value[0]) == NULL &&
-                   strchr(" \t", value[strlen(value) - 1]) == NULL);
+    if (value != nullptr) {
+        FUZZ_CHECK(exists && value[0] != '\0' && strpbrk(value, "\r\n") == nullptr);
+        FUZZ_CHECK(strchr(" \t", value[0]) == nullptr &&
+                   strchr(" \t", value[strlen(value) - 1]) == nullptr);
     }
-    fuzz_say(trace, "%s\n", value == NULL ? "" : value);
+    fuzz_say(trace, "%s\n", value == nullptr ? "" : value);
 }
 
 static const char *
@@ -37,15 +37,15 @@ fuzz_run(const char *text, size_t len, struct buf *trace)
 {
     static const char *const variables[] = {"AWS_SHARED_CREDENTIALS_FILE", "AWS_CONFIG_FILE"};
     static const char *const names[] = {"credentials", "config"};
-    OCF_CLEANUP(profile_files_done) struct profile_files f = {0};
+    OCF_CLEANUP(profile_files_done) struct profile_files f = {};
     OCF_BUF struct buf got = BUF_INIT_SECRET(PROFILE_FILE_MAX);
     char path[PATH_SIZE];
-    struct err e = {0};
+    struct err e = {};
     int rc = profile_read_file(write_file("whole", text, len, path), &got, &e);
 
     /* A file is read as it is, unless it has a NUL or the byte-order mark of UTF-16. */
     if (rc < 0) {
-        FUZZ_CHECK(memchr(text, '\0', len) != NULL || (unsigned char)text[0] >= 0xfe);
+        FUZZ_CHECK(memchr(text, '\0', len) != nullptr || (unsigned char)text[0] >= 0xfe);
         fuzz_error(trace, rc, &e);
         return;
     }
@@ -57,7 +57,7 @@ fuzz_run(const char *text, size_t len, struct buf *trace)
         (void)fuzz_next_piece(&text, &len, &piece, &piece_len);
         fake_env(variables[i], write_file(names[i], piece, piece_len, path));
     }
-    rc = profile_files_read(NULL, &f, &e);
+    rc = profile_files_read(nullptr, &f, &e);
     if (rc < 0) {
         fuzz_error(trace, rc, &e);
         return;

@@ -29,7 +29,7 @@ read_zones(const char *text, size_t len, struct buf *trace)
 {
     OCF_CLEANUP(route53_zones_done) struct route53_zones zones = {.n = 0};
     struct route53_zone zone;
-    struct err e = {0};
+    struct err e = {};
     int rc = route53_find_zones(fuzz_answers(text, len), NAME, &zones, fuzz_deadline(), &e);
 
     if (rc < 0) {
@@ -55,8 +55,8 @@ say_element(const struct xml_node *n, struct buf *trace)
     const struct xml_node *child = xml_first(n);
 
     fuzz_say(trace, "<%s>", xml_name(n));
-    FUZZ_CHECK(child != NULL || buf_adds(trace, xml_text(n, "")) == 0);
-    for (; child != NULL; child = xml_next(child)) {
+    FUZZ_CHECK(child != nullptr || buf_adds(trace, xml_text(n, "")) == 0);
+    for (; child != nullptr; child = xml_next(child)) {
         say_element(child, trace);
     }
     fuzz_say(trace, "</>");
@@ -68,17 +68,17 @@ check_set(const struct route53_set *set, struct buf *trace)
 {
     OCF_BUF struct buf copy = BUF_INIT(4 * AWS_ANSWER_MAX);
     OCF_BUF struct buf again = BUF_INIT(4 * AWS_ANSWER_MAX);
-    OCF_XML struct xml_document *doc = NULL;
-    const struct xml_node *root = NULL;
-    struct err e = {0};
+    OCF_XML struct xml_document *doc = nullptr;
+    const struct xml_node *root = nullptr;
+    struct err e = {};
 
     FUZZ_CHECK(buf_addf(&copy, "<s>%s%s%s</s>", buf_str(&set->before), buf_str(&set->data),
                         buf_str(&set->after)) == 0);
     FUZZ_CHECK(xml_parse(copy.data, copy.len, &doc, &e) == 0);
     root = xml_root(doc, "s");
     FUZZ_CHECK(xml_is(root, "Type", set->type));
-    FUZZ_CHECK(set->set_identifier == NULL ? xml_find(root, "SetIdentifier") == NULL
-                                           : xml_is(root, "SetIdentifier", set->set_identifier));
+    FUZZ_CHECK(set->set_identifier == nullptr ? xml_find(root, "SetIdentifier") == nullptr
+                                              : xml_is(root, "SetIdentifier", set->set_identifier));
     say_element(root, &again);
     FUZZ_CHECK(buf_adds(trace, buf_str(&again)) == 0);
     fuzz_say(trace, "\n%s %d %llu\n", set->type, set->has_values, (unsigned long long)set->ttl_s);
@@ -96,10 +96,10 @@ write_sets(const char *text, size_t len, const struct route53_sets *sets, struct
         .zone_id = ZONE, .name = NAME, .changes = {route53_trial("A")}, .n = 1};
     struct route53_change_info info = {.id = ""};
     OCF_AWS_CALL struct aws_call c;
-    struct err e = {0};
+    struct err e = {};
     int rc = 0;
 
-    batch.changes[0].old = sets->n == 0 ? NULL : &sets->items[0];
+    batch.changes[0].old = sets->n == 0 ? nullptr : &sets->items[0];
     route53_change_call(&batch, &c);
     (void)!aws_call_all(fuzz_answers(text, len), &c, 1, fuzz_deadline());
     route53_change_settle(&c, &info);
@@ -124,7 +124,7 @@ void
 fuzz_run(const char *text, size_t len, struct buf *trace)
 {
     OCF_CLEANUP(route53_sets_done) struct route53_sets sets = {.n = 0};
-    struct err e = {0};
+    struct err e = {};
     int rc = route53_list_sets(fuzz_answers(text, len), ZONE, NAME, &sets, fuzz_deadline(), &e);
 
     if (rc < 0) {

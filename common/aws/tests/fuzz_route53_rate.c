@@ -4,9 +4,9 @@
 
 #include "aws/route53_rate.h"
 
-#define FILE_NAME  "pace-route53"
-#define NUMBER_LEN 20
-#define CALLS      8
+#define FILE_NAME "pace-route53"
+constexpr int NUMBER_LEN = 20;
+constexpr int CALLS = 8;
 
 static void
 put_file(const struct cache *c, const char *text, size_t len)
@@ -30,7 +30,7 @@ fuzz_run(const char *text, size_t len, struct buf *trace)
     fuzz_node(&ctx);
     put_file(&ctx.cache, text, len);
     for (unsigned i = 0; i < CALLS; i++) {
-        struct err e = {0};
+        struct err e = {};
         uint64_t before_ms = deadline_now_ms(ctx.deadline);
         int rc = route53_rate_wait(&ctx.cache, ctx.deadline, &e);
         uint64_t waited_ms = deadline_now_ms(ctx.deadline) - before_ms;

@@ -6,6 +6,7 @@
 #include "tests/fuzz.h"
 
 #include "aws/sts.h"
+#include "base/parse.h"
 
 #include <time.h>
 
@@ -20,15 +21,15 @@ assume(const char *text, size_t len, const char *web_identity_token, struct buf 
                             .session_name = "ocf-aws-n1",
                             .external_id = "x",
                             .web_identity_token = web_identity_token};
-    OCF_CLEANUP(aws_credentials_done) struct aws_credentials base = {0};
-    struct aws_credentials c = {0};
-    struct err e = {0};
+    OCF_CLEANUP(aws_credentials_done) struct aws_credentials base = {};
+    struct aws_credentials c = {};
+    struct err e = {};
     int rc = 0;
 
-    FUZZ_CHECK(aws_credentials_set(&base, FAKE_KEY_ID, FAKE_SECRET, NULL) == 0);
+    FUZZ_CHECK(aws_credentials_set(&base, FAKE_KEY_ID, FAKE_SECRET, nullptr) == 0);
     rc = sts_assume_role(fuzz_answers(text, len), &base, &role, &c, fuzz_deadline(), &e);
     if (rc < 0) {
-        FUZZ_CHECK(c.access_key_id.data == NULL && c.expires_s == 0);
+        FUZZ_CHECK(c.access_key_id.data == nullptr && c.expires_s == 0);
         fuzz_error(trace, rc, &e);
         return;
     }
@@ -46,7 +47,7 @@ assume(const char *text, size_t len, const char *web_identity_token, struct buf 
 static void
 read_time(const char *text, struct buf *trace)
 {
-    int64_t t = sts_parse_time(text);
+    int64_t t = parse_utc_time(text);
     time_t seconds = (time_t)t;
     char written[64];
     char date[32];
@@ -58,20 +59,20 @@ read_time(const char *text, struct buf *trace)
     if (t == 0) {
         return;
     }
-    FUZZ_CHECK(gmtime_r(&seconds, &tm) != NULL);
+    FUZZ_CHECK(gmtime_r(&seconds, &tm) != nullptr);
     FUZZ_CHECK(tm.tm_year >= -1900 && tm.tm_year <= 8100);
     FUZZ_CHECK(strftime(written, sizeof(written), "%Y-%m-%dT%H:%M:%SZ", &tm) > 0);
     fuzz_say(trace, "%lld %s\n", (long long)t, written);
     FUZZ_CHECK(sscanf(text, "%d-%d-%d", &y, &m, &d) == 3);
     (void)snprintf(date, sizeof(date), "%d-%d-%d", tm.tm_year + 1900, tm.tm_mon + 1, tm.tm_mday);
-    if (strstr(text, ":60") == NULL && strstr(text, ":61") == NULL) {
+    if (strstr(text, ":60") == nullptr && strstr(text, ":61") == nullptr) {
         char wanted[64];
 
         (void)snprintf(wanted, sizeof(wanted), "%d-%d-%d", y, m, d);
         FUZZ_CHECK(strcmp(date, wanted) == 0);
     }
     if (tm.tm_year >= -900) {
-        FUZZ_CHECK(sts_parse_time(written) == t);
+        FUZZ_CHECK(parse_utc_time(written) == t);
     }
 }
 
@@ -79,6 +80,6 @@ void
 fuzz_run(const char *text, size_t len, struct buf *trace)
 {
     read_time(text, trace);
-    assume(text, len, NULL, trace);
+    assume(text, len, nullptr, trace);
     assume(text, len, "web-identity-token", trace);
 }

@@ -3,7 +3,7 @@
 
 #include "aws/anonymize.h"
 
-#define TEXT_MAX 4096
+constexpr int TEXT_MAX = 4096;
 
 struct example {
     const char *given;
@@ -31,7 +31,7 @@ add_xml(struct buf *seen, const char *text, struct buf *out)
 }
 
 static void
-anonymize_value_keeps_only_the_form(void **state)
+anonymize_value_keeps_only_the_form(void **)
 {
     static const struct example examples[] = {
         {"", ""},
@@ -57,12 +57,11 @@ anonymize_value_keeps_only_the_form(void **state)
         {".", "x1."},
     };
 
-    (void)state;
     check_all(anonymize_value, examples, ARRAY_LEN(examples));
 }
 
 static void
-anonymize_form_keeps_keywords_of_known_fields(void **state)
+anonymize_form_keeps_keywords_of_known_fields(void **)
 {
     static const struct example examples[] = {
         {"", ""},
@@ -77,12 +76,11 @@ anonymize_form_keeps_keywords_of_known_fields(void **state)
         {"A&&B=&C=%", "A&&B=&C=x1"},
     };
 
-    (void)state;
     check_all(anonymize_form, examples, ARRAY_LEN(examples));
 }
 
 static void
-anonymize_path_replaces_ids_and_names(void **state)
+anonymize_path_replaces_ids_and_names(void **)
 {
     static const struct example examples[] = {
         {"/", "/"},
@@ -91,12 +89,11 @@ anonymize_path_replaces_ids_and_names(void **state)
          "/2013-04-01/hostedzone/x1/rrset?maxitems=16&name=x2."},
     };
 
-    (void)state;
     check_all(anonymize_path, examples, ARRAY_LEN(examples));
 }
 
 static void
-anonymize_xml_keeps_elements_and_keywords(void **state)
+anonymize_xml_keeps_elements_and_keywords(void **)
 {
     static const struct example examples[] = {
         {"", ""},
@@ -113,12 +110,11 @@ anonymize_xml_keeps_elements_and_keywords(void **state)
         {"<userData>cGF5cm9sbA==</userData>", "<userData>x1</userData>\n"},
     };
 
-    (void)state;
     check_all(add_xml, examples, ARRAY_LEN(examples));
 }
 
 static void
-anonymize_xml_keeps_known_words_of_messages(void **state)
+anonymize_xml_keeps_known_words_of_messages(void **)
 {
     static const struct example examples[] = {
         {"<Message>There is no route defined for 'fd00::/64' in payroll &lt;1&gt;.</Message>",
@@ -132,17 +128,15 @@ anonymize_xml_keeps_known_words_of_messages(void **state)
          "<Message>'x1\nx2=\n'</Message>\n"},
     };
 
-    (void)state;
     check_all(add_xml, examples, ARRAY_LEN(examples));
 }
 
 static void
-anonymize_too_many_values_overflows_the_output(void **state)
+anonymize_too_many_values_overflows_the_output(void **)
 {
     OCF_BUF struct buf seen = BUF_INIT_SECRET(8);
     OCF_BUF struct buf out = BUF_INIT(TEXT_MAX);
 
-    (void)state;
     anonymize_form(&seen, "A=first&B=second", &out);
     assert_true(out.overflowed);
 }
@@ -159,5 +153,5 @@ main(void)
         cmocka_unit_test(anonymize_too_many_values_overflows_the_output),
     };
 
-    return cmocka_run_group_tests_name("anonymize", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("anonymize", tests, nullptr, nullptr);
 }

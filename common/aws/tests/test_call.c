@@ -31,10 +31,10 @@ static char freed_text[256];
 void
 xmlFreeDoc(xmlDocPtr doc)
 {
-    void (*libxml2s)(xmlDocPtr) = NULL;
+    void (*libxml2s)(xmlDocPtr) = nullptr;
     void *found = dlsym(RTLD_NEXT, "xmlFreeDoc");
 
-    if (doc != NULL) {
+    if (doc != nullptr) {
         xmlChar *text = xmlNodeGetContent((const xmlNode *)doc);
 
         (void)snprintf(freed_text, sizeof(freed_text), "%s", (const char *)text);
@@ -85,7 +85,7 @@ call_action(struct fake *f, bool write, struct err *ret)
     c.write = write;
     rc = call(f, &c);
     assert_int_equal(c.error.code, rc);
-    assert_int_equal(c.answer != NULL, rc == 0);
+    assert_int_equal(c.answer != nullptr, rc == 0);
     *ret = c.error;
     return rc;
 }
@@ -121,7 +121,7 @@ aws_call_query_form_is_encoded_and_answer_parsed(void **state)
 static void
 assert_signed(const struct fake_request *q, const struct sigv4_request *like, const char *token)
 {
-    OCF_CLEANUP(aws_credentials_done) struct aws_credentials keys = {0};
+    OCF_CLEANUP(aws_credentials_done) struct aws_credentials keys = {};
     OCF_BUF struct buf authorization = BUF_INIT(SIGV4_TEXT_MAX);
     struct sigv4_request r = *like;
     char date[SIGV4_DATE_SIZE];
@@ -134,7 +134,7 @@ assert_signed(const struct fake_request *q, const struct sigv4_request *like, co
     assert_int_equal(sigv4_sign(&r, &keys, date, &authorization), 0);
     assert_string_equal(fake_header(q, "X-Amz-Date"), date);
     assert_string_equal(fake_header(q, "Authorization"), buf_str(&authorization));
-    if (token == NULL) {
+    if (token == nullptr) {
         assert_null(fake_header(q, "X-Amz-Security-Token"));
     } else {
         assert_string_equal(fake_header(q, "X-Amz-Security-Token"), token);
@@ -163,9 +163,9 @@ aws_call_query_is_signed_for_its_service_and_region(void **state)
     there.region = "eu-west-1";
     FAKE_SCRIPT(f, {.status = 200, .answer = FINE, .times = 2});
     assert_int_equal(call_pair(f, &p, &there), 0);
-    assert_signed_for_ec2(&f->requests[0], FAKE_REGION, FAKE_WALL_S, NULL);
+    assert_signed_for_ec2(&f->requests[0], FAKE_REGION, FAKE_WALL_S, nullptr);
     assert_string_equal(f->requests[1].url, "https://ec2.eu-west-1.amazonaws.com/");
-    assert_signed_for_ec2(&f->requests[1], "eu-west-1", FAKE_WALL_S, NULL);
+    assert_signed_for_ec2(&f->requests[1], "eu-west-1", FAKE_WALL_S, nullptr);
 }
 
 static void
@@ -191,8 +191,8 @@ aws_call_rest_path_and_query_are_signed(void **state)
                                           .service = "route53",
                                           .region = "us-east-1",
                                           .time_s = FAKE_WALL_S},
-                  NULL);
-    f->session.endpoint_url = NULL;
+                  nullptr);
+    f->session.endpoint_url = nullptr;
     aws_call_init_rest(&post, &route53, "ChangeResourceRecordSets", "POST", "/2013-04-01/x");
     assert_int_equal(buf_adds(&post.body, "<x/>"), 0);
     assert_int_equal(call(f, &post), 0);
@@ -219,7 +219,7 @@ aws_call_without_a_source_has_no_signature(void **state)
     struct fake *f = *state;
     OCF_AWS_CALL struct aws_call c;
 
-    f->session.credentials = NULL;
+    f->session.credentials = nullptr;
     aws_call_init(&c, &ec2, "AssumeRoleWithWebIdentity");
     FAKE_SCRIPT(f, {.status = 403, .answer = QUERY_ERROR("ExpiredTokenException", "m")});
     assert_int_equal(call(f, &c), -ERR_CREDENTIALS);
@@ -240,21 +240,23 @@ aws_call_endpoint_precedence(void **state)
         const char *fips;
         const char *url;
     } cases[] = {
-        {"the table", NULL, NULL, NULL, NULL, NULL, "https://" EC2_HOST "/"},
-        {"the parameter wins", "https://p:1", "http://s:2", "http://g:3", NULL, NULL,
+        {"the table", nullptr, nullptr, nullptr, nullptr, nullptr, "https://" EC2_HOST "/"},
+        {"the parameter wins", "https://p:1", "http://s:2", "http://g:3", nullptr, nullptr,
          "https://p:1/"},
-        {"then the service's variable", NULL, "http://s:2/x/", "http://g:3", NULL, NULL,
+        {"then the service's variable", nullptr, "http://s:2/x/", "http://g:3", nullptr, nullptr,
          "http://s:2/x/"},
-        {"then the general one", NULL, NULL, "http://g:3", NULL, NULL, "http://g:3/"},
-        {"empty is not set", NULL, "", "", NULL, NULL, "https://" EC2_HOST "/"},
-        {"template", "https://{service}.{region}.vpce.example.com/{region}", NULL, NULL, NULL, NULL,
-         "https://ec2.ap-northeast-1.vpce.example.com/ap-northeast-1/"},
-        {"template in the environment", NULL, NULL, "http://{service}:1", NULL, NULL,
+        {"then the general one", nullptr, nullptr, "http://g:3", nullptr, nullptr, "http://g:3/"},
+        {"empty is not set", nullptr, "", "", nullptr, nullptr, "https://" EC2_HOST "/"},
+        {"template", "https://{service}.{region}.vpce.example.com/{region}", nullptr, nullptr,
+         nullptr, nullptr, "https://ec2.ap-northeast-1.vpce.example.com/ap-northeast-1/"},
+        {"template in the environment", nullptr, nullptr, "http://{service}:1", nullptr, nullptr,
          "http://ec2:1/"},
-        {"brace of nothing", "https://h/{x}", NULL, NULL, NULL, NULL, "https://h/{x}/"},
-        {"dual stack", NULL, NULL, NULL, "true", NULL, "https://ec2.ap-northeast-1.api.aws/"},
-        {"FIPS", NULL, NULL, NULL, NULL, "TRUE", "https://ec2-fips.ap-northeast-1.amazonaws.com/"},
-        {"not true", NULL, NULL, NULL, "yes", "1", "https://" EC2_HOST "/"},
+        {"brace of nothing", "https://h/{x}", nullptr, nullptr, nullptr, nullptr, "https://h/{x}/"},
+        {"dual stack", nullptr, nullptr, nullptr, "true", nullptr,
+         "https://ec2.ap-northeast-1.api.aws/"},
+        {"FIPS", nullptr, nullptr, nullptr, nullptr, "TRUE",
+         "https://ec2-fips.ap-northeast-1.amazonaws.com/"},
+        {"not true", nullptr, nullptr, nullptr, "yes", "1", "https://" EC2_HOST "/"},
     };
     struct fake *f = *state;
 
@@ -281,18 +283,18 @@ aws_call_endpoints_of_a_profile_behind_the_environment(void **state)
     static const char text[] = "[profile p]\nservices = own\nendpoint_url = https://all.example\n"
                                "[services own]\nec2 =\n  endpoint_url = https://ec2.example\n";
     struct fake *f = *state;
-    OCF_CLEANUP(profile_files_done) struct profile_files config = {0};
+    OCF_CLEANUP(profile_files_done) struct profile_files config = {};
     static const struct {
         const char *variable;
         const char *value;
         const char *url;
     } cases[] = {
-        {"AWS_ENDPOINT_URL", NULL, "https://ec2.example/"},
+        {"AWS_ENDPOINT_URL", nullptr, "https://ec2.example/"},
         {"AWS_ENDPOINT_URL", "http://g:3", "http://g:3/"},
         {"AWS_IGNORE_CONFIGURED_ENDPOINT_URLS", "true", "https://" EC2_HOST "/"},
     };
 
-    assert_int_equal(profile_files_read(fake_file(f, "c", text), &config, NULL), 0);
+    assert_int_equal(profile_files_read(fake_file(f, "c", text), &config, nullptr), 0);
     f->session.config = &config;
     f->session.profile = "p";
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
@@ -301,7 +303,7 @@ aws_call_endpoints_of_a_profile_behind_the_environment(void **state)
         fake_env(cases[i].variable, cases[i].value);
         FAKE_SCRIPT(f, {.status = 200, .answer = FINE});
         assert_int_equal(call_action(f, false, &e), 0);
-        fake_env(cases[i].variable, NULL);
+        fake_env(cases[i].variable, nullptr);
         assert_string_equal(f->requests[i].url, cases[i].url);
     }
 }
@@ -315,9 +317,9 @@ aws_call_configured_endpoints_can_be_ignored(void **state)
         const char *parameter;
         const char *url;
     } cases[] = {
-        {"true", NULL, "https://" EC2_HOST "/"},
+        {"true", nullptr, "https://" EC2_HOST "/"},
         {"true", "https://p:1", "https://p:1/"},
-        {"false", NULL, "http://s:2/"},
+        {"false", nullptr, "http://s:2/"},
     };
     struct fake *f = *state;
 
@@ -355,7 +357,7 @@ aws_call_bad_set_up_told_and_nothing_sent(void **state)
     memset(url + 10, 'x', sizeof(url) - 11);
     f->session.endpoint_url = url;
     assert_int_equal(call_action(f, false, &e), -ERR_PARAM);
-    f->session.endpoint_url = NULL;
+    f->session.endpoint_url = nullptr;
     memset(big, 'x', AWS_FORM_MAX);
     aws_call_init(&oversized, &ec2, "X");
     aws_call_param(&oversized, big, "Name");
@@ -387,7 +389,7 @@ aws_call_no_credentials_fails_all_calls(void **state)
     PAIR p;
 
     f->get_error = -ERR_NO_CREDENTIALS;
-    assert_int_equal(call_pair(f, &p, NULL), -ERR_NO_CREDENTIALS);
+    assert_int_equal(call_pair(f, &p, nullptr), -ERR_NO_CREDENTIALS);
     assert_int_equal(p.calls[0].error.code, -ERR_NO_CREDENTIALS);
     assert_int_equal(p.calls[1].error.code, -ERR_NO_CREDENTIALS);
     assert_string_equal(p.calls[1].error.text, "fake: no keys");
@@ -471,7 +473,7 @@ aws_call_denial_names_the_policy_that_denies(void **state)
         const char *answer;
         const char *advice;
     } cases[] = {
-        {DENIED("because no identity-based policy allows the ec2:ReplaceRoute action"), NULL},
+        {DENIED("because no identity-based policy allows the ec2:ReplaceRoute action"), nullptr},
         {DENIED("because no VPC endpoint policy allows the ec2:ReplaceRoute action"),
          "allow it in the VPC endpoint policy"},
         {DENIED("with an explicit deny in a service control policy"),
@@ -482,7 +484,7 @@ aws_call_denial_names_the_policy_that_denies(void **state)
          "allow it in the permissions boundary"},
         {DENIED("because no session policy allows the ec2:ReplaceRoute action"),
          "allow it in the session policy"},
-        {EC2_ERROR("RouteAlreadyExists", "not an endpoint policy"), NULL},
+        {EC2_ERROR("RouteAlreadyExists", "not an endpoint policy"), nullptr},
     };
     struct fake *f = *state;
 
@@ -491,7 +493,7 @@ aws_call_denial_names_the_policy_that_denies(void **state)
 
         FAKE_SCRIPT(f, {.status = 403, .answer = cases[i].answer, .request_id = "id-1"});
         assert_true(call_action(f, false, &e) < 0);
-        if (cases[i].advice == NULL) {
+        if (cases[i].advice == nullptr) {
             assert_string_equal(e.advice, "");
         } else {
             assert_string_equal(e.advice, cases[i].advice);
@@ -788,16 +790,16 @@ aws_call_refused_by_a_wrong_endpoint_names_the_setting(void **state)
         const char *answer;
         const char *told;
     } cases[] = {
-        {"https://vpce-1.sts.us-east-1.vpce.amazonaws.com", NULL,
+        {"https://vpce-1.sts.us-east-1.vpce.amazonaws.com", nullptr,
          QUERY_ERROR("SignatureDoesNotMatch", "m"),
          "endpoint_url sends the requests for ec2 to sts"},
-        {NULL, "https://route53.amazonaws.com", QUERY_ERROR("InvalidAction", "m"),
+        {nullptr, "https://route53.amazonaws.com", QUERY_ERROR("InvalidAction", "m"),
          "AWS_ENDPOINT_URL sends the requests for ec2 to route53"},
-        {"https://ec2.sa-east-1.amazonaws.com", NULL, QUERY_ERROR("AuthFailure", ""),
+        {"https://ec2.sa-east-1.amazonaws.com", nullptr, QUERY_ERROR("AuthFailure", ""),
          "endpoint_url sends the requests for ap-northeast-1 to sa-east-1"},
-        {"https://{service}.{region}.amazonaws.com", NULL,
+        {"https://{service}.{region}.amazonaws.com", nullptr,
          QUERY_ERROR("SignatureDoesNotMatch", "m"), "AWS rejects the request signature"},
-        {"https://sts.example.com", NULL, QUERY_ERROR("SignatureDoesNotMatch", "m"),
+        {"https://sts.example.com", nullptr, QUERY_ERROR("SignatureDoesNotMatch", "m"),
          "AWS rejects the request signature"},
     };
     struct fake *f = *state;
@@ -885,7 +887,7 @@ aws_call_skewed_clock_corrected_once_by_date(void **state)
         assert_int_equal(call_action(f, true, &e), 0);
         assert_int_equal(f->session.skew_s, offsets[i]);
         assert_int_equal(f->n_requests, k + 2);
-        assert_signed_for_ec2(&f->requests[k + 1], FAKE_REGION, world_s, NULL);
+        assert_signed_for_ec2(&f->requests[k + 1], FAKE_REGION, world_s, nullptr);
     }
     assert_int_equal(f->n_renewals, 0); /* the keys are good */
 }
@@ -909,7 +911,7 @@ aws_call_skewed_clock_is_remembered(void **state)
         f->session.skew_s = clock_skew_get(&f->cache, fake_deadline(f, 1));
         assert_int_equal(call_action(f, true, &e), 0);
         assert_int_equal(f->n_requests, 3 + i);
-        assert_signed_for_ec2(&f->requests[2 + i], FAKE_REGION, FAKE_WALL_S, NULL);
+        assert_signed_for_ec2(&f->requests[2 + i], FAKE_REGION, FAKE_WALL_S, nullptr);
     }
 }
 
@@ -925,7 +927,7 @@ aws_call_skewed_clock_of_several_corrected_once(void **state)
                  .date_s = FAKE_WALL_S + 900,
                  .times = 2},
                 {.status = 200, .answer = FINE, .times = 2});
-    assert_int_equal(call_pair(f, &p, NULL), 0);
+    assert_int_equal(call_pair(f, &p, nullptr), 0);
     assert_int_equal(f->session.skew_s, 900);
     assert_int_equal(f->n_renewals, 0);
 }
@@ -1011,8 +1013,8 @@ static void
 keys_init(struct keys *k)
 {
     *k = (struct keys){.source = {.get = get_keys, .denied = count_denial, .arg = k}};
-    assert_int_equal(aws_credentials_set(&k->now, "AKIDELSEWHERE", FAKE_SECRET, NULL), 0);
-    assert_int_equal(aws_credentials_set(&k->renewed, "AKIDELSEWHERENEW", FAKE_SECRET, NULL), 0);
+    assert_int_equal(aws_credentials_set(&k->now, "AKIDELSEWHERE", FAKE_SECRET, nullptr), 0);
+    assert_int_equal(aws_credentials_set(&k->renewed, "AKIDELSEWHERENEW", FAKE_SECRET, nullptr), 0);
 }
 
 static void
@@ -1040,7 +1042,7 @@ new_world(struct fake *f)
     w->there.credentials = &w->keys.source;
     for (size_t i = 0; i < ARRAY_LEN(w->calls); i++) {
         aws_call_init(&w->calls[i], &ec2, i % 2 == 0 ? "HereCall" : "ThereCall");
-        w->calls[i].session = i % 2 == 0 ? NULL : &w->there;
+        w->calls[i].session = i % 2 == 0 ? nullptr : &w->there;
     }
     return w;
 }
@@ -1137,7 +1139,7 @@ aws_call_session_without_credentials_fails_its_own_calls_only(void **state)
     assert_int_equal(w->keys.n_gets, 1);
     for (size_t i = 0; i < ARRAY_LEN(w->calls); i++) {
         assert_int_equal(w->calls[i].error.code, i % 2 == 0 ? 0 : -ERR_DENIED);
-        assert_int_equal(w->calls[i].answer != NULL, i % 2 == 0);
+        assert_int_equal(w->calls[i].answer != nullptr, i % 2 == 0);
     }
     assert_string_equal(w->calls[1].error.text, "no keys there");
 }
@@ -1370,7 +1372,7 @@ aws_call_no_secret_in_any_error(void **state)
     f->session.endpoint_url = "gopher://h";
     (void)!call_action(f, false, &e);
     assert_null(strstr(e.text, FAKE_SECRET));
-    f->session.endpoint_url = NULL;
+    f->session.endpoint_url = nullptr;
     FAKE_SCRIPT(f, {.error = ERR_NETWORK, .sent = true});
     (void)!call_action(f, true, &e);
     assert_null(strstr(e.text, FAKE_SECRET));
@@ -1387,13 +1389,13 @@ aws_call_blames_a_region_that_cannot_exist(void **state)
         enum err_code error;
         bool is_blamed;
     } cases[] = {
-        {"ap-northeast-1a", NULL, &ec2, ERR_RESOLVE, true},
-        {"ap-northeast1", NULL, &ec2, ERR_RESOLVE, true},
-        {"tokyo", NULL, &ec2, ERR_PROXY, true},
+        {"ap-northeast-1a", nullptr, &ec2, ERR_RESOLVE, true},
+        {"ap-northeast1", nullptr, &ec2, ERR_RESOLVE, true},
+        {"tokyo", nullptr, &ec2, ERR_PROXY, true},
         {"tokyo", "https://{service}.{region}.amazonaws.com", &ec2, ERR_RESOLVE, true},
         {"tokyo", "https://{service}.{region}.example.com", &ec2, ERR_RESOLVE, false},
-        {"tokyo", NULL, &route53, ERR_RESOLVE, false},
-        {"xx-new-north-7", NULL, &ec2, ERR_RESOLVE, false},
+        {"tokyo", nullptr, &route53, ERR_RESOLVE, false},
+        {"xx-new-north-7", nullptr, &ec2, ERR_RESOLVE, false},
     };
     struct fake *f = *state;
 
@@ -1406,7 +1408,7 @@ aws_call_blames_a_region_that_cannot_exist(void **state)
         aws_call_init(&c, cases[i].service, "Describe");
         c.timeout_ms = 1; /* one attempt */
         assert_int_equal(call(f, &c), -(int)cases[i].error);
-        assert_int_equal(strstr(c.error.text, "allowed is a region like") != NULL,
+        assert_int_equal(strstr(c.error.text, "allowed is a region like") != nullptr,
                          cases[i].is_blamed);
     }
 }
@@ -1468,5 +1470,5 @@ main(void)
         FAKE_TEST(aws_call_blames_a_region_that_cannot_exist),
     };
 
-    return cmocka_run_group_tests_name("call", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("call", tests, nullptr, nullptr);
 }

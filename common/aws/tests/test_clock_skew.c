@@ -3,7 +3,7 @@
 
 #include "aws/clock_skew.h"
 
-#define YEAR_S INT64_C(31557600)
+constexpr int64_t YEAR_S = 31557600;
 
 static int64_t
 skew(struct fake *f)
@@ -102,5 +102,5 @@ main(void)
         FAKE_TEST(clock_skew_without_a_cache_knows_nothing),
     };
 
-    return cmocka_run_group_tests_name("clock_skew", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("clock_skew", tests, nullptr, nullptr);
 }

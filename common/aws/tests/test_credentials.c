@@ -5,9 +5,9 @@
 
 #include <dirent.h>
 
-#define IMDS   "http://192.0.2.254"
-#define ROLES  "/latest/meta-data/iam/security-credentials/"
-#define SOON_S 299 /* within the five minutes in which new ones are asked for */
+#define IMDS  "http://192.0.2.254"
+#define ROLES "/latest/meta-data/iam/security-credentials/"
+constexpr int SOON_S = 299; /* within the five minutes in which new ones are asked for */
 
 #define IN_AN_HOUR "2026-11-21T13:00:00Z"
 #define IN_2_MIN   "2026-11-21T12:02:00Z"
@@ -25,19 +25,10 @@
 #define STS_DENIES                                                                                 \
     "<ErrorResponse><Error><Code>AccessDenied</Code><Message>no</Message></Error></ErrorResponse>"
 
-#define GIVES_TOKEN                                                                                \
-    {                                                                                              \
-        .method = "PUT", .status = 200, .answer = "imds-token"                                     \
-    }
-#define GIVES_NAME(text)                                                                           \
-    {                                                                                              \
-        .url = ROLES, .status = 200, .answer = (text)                                              \
-    }
-#define GIVES_ROLE GIVES_NAME("node-role\n")
-#define GIVES_KEYS(json)                                                                           \
-    {                                                                                              \
-        .url = ROLES "node-role", .status = 200, .answer = (json)                                  \
-    }
+#define GIVES_TOKEN      {.method = "PUT", .status = 200, .answer = "imds-token"}
+#define GIVES_NAME(text) {.url = ROLES, .status = 200, .answer = (text)}
+#define GIVES_ROLE       GIVES_NAME("node-role\n")
+#define GIVES_KEYS(json) {.url = ROLES "node-role", .status = 200, .answer = (json)}
 
 #define ROLE_GIVES(key, expiration) GIVES_ROLE, GIVES_KEYS(JSON(key, expiration))
 
@@ -59,9 +50,9 @@ new_chain(struct fake *f)
     struct chain *c = NEW(struct chain, 1);
 
     c->f = f;
-    f->session.credentials = NULL;
+    f->session.credentials = nullptr;
     imds_init(&c->imds, &f->transport, &f->cache, IMDS);
-    credentials_init(&c->creds, (struct credentials_options){0}, &f->session, &c->imds);
+    credentials_init(&c->creds, (struct credentials_options){}, &f->session, &c->imds);
     return c;
 }
 
@@ -102,7 +93,7 @@ get_key(struct chain *c, bool renew)
     const struct aws_credentials *found = &untouched;
     int rc = 0;
 
-    c->e = (struct err){0};
+    c->e = (struct err){};
     rc = credentials_get(&c->creds, renew, fake_deadline(c->f, 20000), &found, &c->e);
     if (rc < 0) {
         assert_ptr_equal(found, &untouched);
@@ -164,10 +155,7 @@ credentials_instance_role_by_imds(void **state)
     assert_int_equal(f->n_requests, 3);
 }
 
-#define ANSWERS(json)                                                                              \
-    {                                                                                              \
-        GIVES_ROLE, GIVES_KEYS(json)                                                               \
-    }
+#define ANSWERS(json) {GIVES_ROLE, GIVES_KEYS(json)}
 
 static void
 credentials_instance_role_failures_are_told(void **state)
@@ -369,7 +357,7 @@ credentials_container_relative_and_full(void **state)
     assert_true(f->requests[0].secret);
     assert_int_equal(f->requests[0].n_headers, 0);
 
-    fake_env("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI", NULL);
+    fake_env("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI", nullptr);
     fake_env("AWS_CONTAINER_CREDENTIALS_FULL_URI", "http://169.254.170.23/v1/credentials");
     fake_env("AWS_CONTAINER_AUTHORIZATION_TOKEN", "ignored");
     fake_env("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE", fake_file(f, "auth", "of-the-file"));
@@ -495,7 +483,7 @@ credentials_profile_with_keys(void **state)
     assert_string_equal(buf_str(&c->creds.current.session_token), "tok");
     assert_string_equal(c->creds.current.source, "profile vip");
     credentials_done(&c->creds);
-    c->creds.options.profile = NULL; /* a file without a profile: its default */
+    c->creds.options.profile = nullptr; /* a file without a profile: its default */
     assert_key(c, "AKIADEF");
     credentials_done(&c->creds);
     fake_env("AWS_PROFILE", "vip");
@@ -508,7 +496,7 @@ assert_nothing_cached(const struct fake *f)
     DIR *dir = opendir(f->cache.dir);
 
     assert_non_null(dir);
-    for (const struct dirent *entry = readdir(dir); entry != NULL; entry = readdir(dir)) {
+    for (const struct dirent *entry = readdir(dir); entry != nullptr; entry = readdir(dir)) {
         assert_int_equal(entry->d_name[0], '.');
     }
     (void)closedir(dir);
@@ -777,7 +765,7 @@ credentials_environment_before_aws_profile(void **state)
     fake_env("AWS_PROFILE", "p");
     use_environment("AKIAENV");
     assert_key(whole, "AKIAENV");
-    fake_env("AWS_SECRET_ACCESS_KEY", NULL);
+    fake_env("AWS_SECRET_ACCESS_KEY", nullptr);
     assert_key(half, "AKIAFILE");
 }
 
@@ -950,11 +938,11 @@ credentials_cache_is_apart_for_whatever_decides(void **state)
         const char *region;
         const char *endpoint_url;
     } cases[] = {
-        {"role", NULL, "arn:other", NULL, FAKE_REGION, NULL},
-        {"external id", NULL, "arn:a", "x", FAKE_REGION, NULL},
-        {"region", NULL, "arn:a", NULL, "eu-west-1", NULL},
-        {"endpoint", NULL, "arn:a", NULL, FAKE_REGION, "http://lab"},
-        {"key id", "AWS_ACCESS_KEY_ID", "arn:a", NULL, FAKE_REGION, NULL},
+        {"role", nullptr, "arn:other", nullptr, FAKE_REGION, nullptr},
+        {"external id", nullptr, "arn:a", "x", FAKE_REGION, nullptr},
+        {"region", nullptr, "arn:a", nullptr, "eu-west-1", nullptr},
+        {"endpoint", nullptr, "arn:a", nullptr, FAKE_REGION, "http://lab"},
+        {"key id", "AWS_ACCESS_KEY_ID", "arn:a", nullptr, FAKE_REGION, nullptr},
     };
     struct fake *f = *state;
     CHAIN *first = new_chain(f);
@@ -967,7 +955,7 @@ credentials_cache_is_apart_for_whatever_decides(void **state)
         CHAIN *c = new_chain(f);
 
         print_message("  %s\n", cases[i].name);
-        if (cases[i].variable != NULL) {
+        if (cases[i].variable != nullptr) {
             fake_env(cases[i].variable, "other");
         }
         c->creds.options.role_arn = cases[i].role_arn;
@@ -1016,8 +1004,8 @@ credentials_renewed_when_a_quarter_of_their_time_is_left(void **state)
     (void)state; /* each case has a clock and a cache of its own */
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct fake *f = NULL;
-        void *fixture = NULL;
+        struct fake *f = nullptr;
+        void *fixture = nullptr;
 
         print_message("  %s\n", cases[i].name);
         assert_int_equal(fake_setup(&fixture), 0);
@@ -1358,5 +1346,5 @@ main(void)
         FAKE_TEST(credentials_in_quotes_are_not_sent),
     };
 
-    return cmocka_run_group_tests_name("credentials", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("credentials", tests, nullptr, nullptr);
 }

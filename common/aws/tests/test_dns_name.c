@@ -6,7 +6,7 @@
 #define LABEL_63 "aaaaaaaaaabbbbbbbbbbccccccccccddddddddddeeeeeeeeeeffffffffff123"
 
 static void
-dns_name_canonical_spellings_are_one(void **state)
+dns_name_canonical_spellings_are_one(void **)
 {
     static const struct {
         const char *text;
@@ -25,7 +25,6 @@ dns_name_canonical_spellings_are_one(void **state)
         {LABEL_63 ".x", LABEL_63 ".x."},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         char name[DNS_NAME_MAX];
 
@@ -36,7 +35,7 @@ dns_name_canonical_spellings_are_one(void **state)
 }
 
 static void
-dns_name_canonical_no_name_refused(void **state)
+dns_name_canonical_no_name_refused(void **)
 {
     static const char *const cases[] = {
         "",
@@ -59,7 +58,6 @@ dns_name_canonical_no_name_refused(void **state)
     };
     char name[DNS_NAME_MAX] = "untouched";
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         print_message("%s\n", cases[i]);
         assert_false(dns_name_canonical(cases[i], name));
@@ -69,13 +67,12 @@ dns_name_canonical_no_name_refused(void **state)
 
 /* 255 bytes with the lengths of its labels, all of them escapes: the longest text there is. */
 static void
-dns_name_canonical_longest_name_fits(void **state)
+dns_name_canonical_longest_name_fits(void **)
 {
     char text[DNS_NAME_MAX] = "";
     char name[DNS_NAME_MAX];
     size_t len = 0;
 
-    (void)state;
     for (unsigned label = 0; label < 4; label++) {
         for (unsigned i = 0; i < (label < 3 ? 63 : 61); i++) {
             text[len++] = '*';
@@ -89,9 +86,8 @@ dns_name_canonical_longest_name_fits(void **state)
 }
 
 static void
-dns_name_is_within_whole_labels_only(void **state)
+dns_name_is_within_whole_labels_only(void **)
 {
-    (void)state;
     assert_true(dns_name_is_within("db.corp.example.", "corp.example."));
     assert_true(dns_name_is_within("corp.example.", "corp.example."));
     assert_true(dns_name_is_within("a.b.corp.example.", "corp.example."));
@@ -101,11 +97,10 @@ dns_name_is_within_whole_labels_only(void **state)
 }
 
 static void
-dns_name_for_resolver_escapes_are_decimal(void **state)
+dns_name_for_resolver_escapes_are_decimal(void **)
 {
     char name[DNS_NAME_MAX];
 
-    (void)state;
     dns_name_for_resolver("\\052.corp.example.", name);
     assert_string_equal(name, "\\042.corp.example.");
     dns_name_for_resolver("a\\377b.\\000.", name);
@@ -125,5 +120,5 @@ main(void)
         cmocka_unit_test(dns_name_for_resolver_escapes_are_decimal),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -48,11 +48,11 @@ describe(struct fake *f, const struct question *question, struct ec2_route_table
     char ids[4][AWS_ID_MAX];
     struct ec2_table_query q = {.vpc_id = VPC, .ids = ids, .destinations = destinations};
 
-    while (q.n_destinations < 4 && question->destinations[q.n_destinations] != NULL) {
+    while (q.n_destinations < 4 && question->destinations[q.n_destinations] != nullptr) {
         destinations[q.n_destinations] = cidr(question->destinations[q.n_destinations]);
         q.n_destinations++;
     }
-    while (q.n_ids < 4 && question->ids[q.n_ids] != NULL) {
+    while (q.n_ids < 4 && question->ids[q.n_ids] != nullptr) {
         (void)snprintf(ids[q.n_ids], AWS_ID_MAX, "%s", question->ids[q.n_ids]);
         q.n_ids++;
     }
@@ -71,7 +71,7 @@ ec2_describe_route_tables_filters_by_vpc_and_destination(void **state)
 {
     struct fake *f = *state;
     OCF_CLEANUP(ec2_route_tables_done) struct ec2_route_tables t = {.n = 0};
-    struct err e = {0};
+    struct err e = {};
 
     FAKE_SCRIPT(
         f, {.status = 200,
@@ -100,7 +100,7 @@ ec2_describe_route_tables_ipv6_filter(void **state)
 {
     struct fake *f = *state;
     OCF_CLEANUP(ec2_route_tables_done) struct ec2_route_tables t = {.n = 0};
-    struct err e = {0};
+    struct err e = {};
 
     FAKE_SCRIPT(f, {.status = 200,
                     .answer = ANSWER(TABLE(A, "<item><destinationIpv6CidrBlock>2001:db8:0:0::1/128"
@@ -122,7 +122,7 @@ ec2_describe_route_tables_both_families_filtered_here(void **state)
 {
     struct fake *f = *state;
     OCF_CLEANUP(ec2_route_tables_done) struct ec2_route_tables t = {.n = 0};
-    struct err e = {0};
+    struct err e = {};
 
     FAKE_SCRIPT(
         f, {.status = 200,
@@ -162,7 +162,7 @@ ec2_describe_route_tables_of_all_vpcs_by_halves(void **state)
     }
     assert_int_equal(aws_call_all(&f->session, calls, 2, fake_deadline(f, 30000)), 0);
     for (size_t i = 0; i < 2; i++) {
-        struct err e = {0};
+        struct err e = {};
 
         assert_null(strstr(f->requests[i].body, "vpc-id"));
         assert_int_equal(ec2_read_route_tables(&calls[i], &queries[i], &t, &pages[i], &e), 0);
@@ -183,7 +183,7 @@ ec2_describe_route_tables_named_ids_kept_without_routes(void **state)
 {
     struct fake *f = *state;
     OCF_CLEANUP(ec2_route_tables_done) struct ec2_route_tables t = {.n = 0};
-    struct err e = {0};
+    struct err e = {};
 
     FAKE_SCRIPT(f, {.status = 200, .answer = ANSWER(TABLE(A, TO_US) TABLE(B, ""), "")});
     assert_int_equal(describe(f, &(struct question){.destinations = {VIP}, .ids = {A, B}}, &t, &e),
@@ -199,7 +199,7 @@ ec2_describe_route_tables_exact_destination_only(void **state)
 {
     struct fake *f = *state;
     OCF_CLEANUP(ec2_route_tables_done) struct ec2_route_tables t = {.n = 0};
-    struct err e = {0};
+    struct err e = {};
 
     FAKE_SCRIPT(f, {.status = 200,
                     .answer = ANSWER(TABLE(A, ROUTE(VIP, TO_ENI("eni-00000010"))
@@ -243,7 +243,7 @@ ec2_describe_route_tables_targets_of_every_kind(void **state)
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         OCF_CLEANUP(ec2_route_tables_done) struct ec2_route_tables t = {.n = 0};
         OCF_BUF struct buf answer = BUF_INIT(65536);
-        struct err e = {0};
+        struct err e = {};
 
         assert_int_equal(buf_addf(&answer, ANSWER(TABLE(A, ROUTE(VIP, "%s")), ""), cases[i].xml),
                          0);
@@ -268,7 +268,7 @@ ec2_describe_route_tables_blackhole_unless_active(void **state)
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         OCF_CLEANUP(ec2_route_tables_done) struct ec2_route_tables t = {.n = 0};
         OCF_BUF struct buf answer = BUF_INIT(65536);
-        struct err e = {0};
+        struct err e = {};
 
         assert_int_equal(
             buf_addf(&answer,
@@ -288,7 +288,7 @@ ec2_describe_route_tables_follows_pages(void **state)
 {
     struct fake *f = *state;
     OCF_CLEANUP(ec2_route_tables_done) struct ec2_route_tables t = {.n = 0};
-    struct err e = {0};
+    struct err e = {};
 
     FAKE_SCRIPT(f,
                 {.status = 200, .answer = ANSWER(TABLE(A, TO_US), "<nextToken>page/2</nextToken>")},
@@ -305,7 +305,7 @@ ec2_describe_route_tables_endless_pages_end(void **state)
 {
     struct fake *f = *state;
     struct ec2_route_tables t = {.n = 7};
-    struct err e = {0};
+    struct err e = {};
 
     FAKE_SCRIPT(f, {.status = 200,
                     .answer = ANSWER(TABLE(A, TO_US), "<nextToken>again</nextToken>"),
@@ -363,7 +363,7 @@ ec2_describe_route_tables_takes_smaller_pages_when_one_is_too_big(void **state)
     OCF_BUF struct buf first = BUF_INIT(AWS_ANSWER_MAX);
     OCF_BUF struct buf second = BUF_INIT(AWS_ANSWER_MAX);
     OCF_CLEANUP(ec2_route_tables_done) struct ec2_route_tables t = {.n = 0};
-    struct err e = {0};
+    struct err e = {};
 
     add_page(&big, 1, 10, 1000, "");
     add_page(&first, 1, 5, 1000, "<nextToken>2</nextToken>");
@@ -389,7 +389,7 @@ ec2_describe_route_tables_begins_again_when_a_token_is_refused(void **state)
 
     for (unsigned times = 1; times <= 2; times++) {
         OCF_CLEANUP(ec2_route_tables_done) struct ec2_route_tables t = {.n = 0};
-        struct err e = {0};
+        struct err e = {};
         int rc = 0;
 
         FAKE_SCRIPT(f, {.body = "NextToken=2", .status = 400, .answer = refused, .times = times},
@@ -420,7 +420,7 @@ ec2_describe_route_tables_names_fewer_ids_when_the_answer_is_too_big(void **stat
     char ids[10][AWS_ID_MAX];
     struct ec2_table_query q = {
         .ids = ids, .n_ids = ARRAY_LEN(ids), .destinations = &destination, .n_destinations = 1};
-    struct err e = {0};
+    struct err e = {};
 
     for (size_t i = 0; i < ARRAY_LEN(ids); i++) {
         (void)snprintf(ids[i], sizeof(ids[i]), "rtb-%08zx", i + 1);
@@ -462,7 +462,7 @@ ec2_describe_route_tables_static_route_wins_over_propagated(void **state)
                                     .destinations = &destination,
                                     .n_destinations = every ? 0 : 1,
                                     .every_route = every};
-        struct err e = {0};
+        struct err e = {};
 
         FAKE_SCRIPT(f, {.status = 200, .answer = answer});
         assert_int_equal(
@@ -492,7 +492,7 @@ ec2_describe_route_tables_routes_to_prefix_lists(void **state)
                                     .destinations = &destination,
                                     .n_destinations = every ? 0 : 1,
                                     .every_route = every};
-        struct err e = {0};
+        struct err e = {};
 
         FAKE_SCRIPT(f, {.status = 200, .answer = answer});
         assert_int_equal(
@@ -509,7 +509,7 @@ ec2_describe_route_tables_too_many_tables_refused(void **state)
     struct fake *f = *state;
     OCF_BUF struct buf answer = BUF_INIT(AWS_ANSWER_MAX);
     struct ec2_route_tables t = {.n = 7};
-    struct err e = {0};
+    struct err e = {};
 
     assert_int_equal(buf_adds(&answer, "<DescribeRouteTablesResponse><routeTableSet>"), 0);
     for (unsigned i = 0; i <= EC2_TABLES_MAX; i++) {
@@ -526,7 +526,7 @@ ec2_describe_route_tables_second_page_fails_gives_nothing(void **state)
 {
     struct fake *f = *state;
     struct ec2_route_tables t = {.n = 7};
-    struct err e = {0};
+    struct err e = {};
 
     FAKE_SCRIPT(f, {.status = 200, .answer = ANSWER(TABLE(A, TO_US), "<nextToken>2</nextToken>")},
                 {.status = 403, .answer = FAKE_EC2_ERROR("UnauthorizedOperation", "m")});
@@ -557,7 +557,7 @@ ec2_describe_route_tables_wrong_answers_refused(void **state)
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct ec2_route_tables t = {.n = 7};
-        struct err e = {0};
+        struct err e = {};
 
         print_message("  %s\n", cases[i].name);
         FAKE_SCRIPT(f, {.status = 200, .answer = cases[i].answer});
@@ -574,7 +574,7 @@ ec2_describe_route_tables_oversized_token_refused(void **state)
     struct fake *f = *state;
     OCF_BUF struct buf answer = BUF_INIT(65536);
     struct ec2_route_tables t = {.n = 7};
-    struct err e = {0};
+    struct err e = {};
     char token[1025];
 
     memset(token, 't', sizeof(token) - 1);
@@ -589,7 +589,7 @@ ec2_describe_route_tables_unknown_id_not_found(void **state)
 {
     struct fake *f = *state;
     struct ec2_route_tables t = {.n = 7};
-    struct err e = {0};
+    struct err e = {};
 
     FAKE_SCRIPT(f, {.status = 400,
                     .answer = FAKE_EC2_ERROR("InvalidRouteTableID.NotFound",
@@ -619,7 +619,7 @@ ec2_get_source_dest_check_reads_the_check(void **state)
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         bool is_on = !cases[i].check;
-        struct err e = {0};
+        struct err e = {};
 
         FAKE_SCRIPT(
             f, {.body = "&NetworkInterfaceId.1=" ENI, .status = 200, .answer = cases[i].answer});
@@ -650,7 +650,7 @@ ec2_get_source_dest_check_failures_leave_the_result(void **state)
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         bool is_on = false;
-        struct err e = {0};
+        struct err e = {};
 
         FAKE_SCRIPT(f, {.status = cases[i].status, .answer = cases[i].answer});
         assert_int_equal(
@@ -689,5 +689,5 @@ main(void)
         FAKE_TEST(ec2_get_source_dest_check_failures_leave_the_result),
     };
 
-    return cmocka_run_group_tests_name("ec2", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("ec2", tests, nullptr, nullptr);
 }

@@ -16,7 +16,7 @@
 static struct addr
 ip(const char *text)
 {
-    struct addr a = {0};
+    struct addr a = {};
 
     assert_true(addr_parse(text, &a));
     return a;
@@ -55,9 +55,9 @@ static int
 describe(struct fake *f, const char *allocation_id, const char *public_ip,
          struct ec2_elastic_ip *ret, struct err *e)
 {
-    struct addr a = {0};
+    struct addr a = {};
 
-    if (public_ip != NULL) {
+    if (public_ip != nullptr) {
         a = ip(public_ip);
     }
     return checked(
@@ -70,7 +70,7 @@ ec2_describe_elastic_ip_by_id_and_by_address(void **state)
 {
     struct fake *f = *state;
     struct ec2_elastic_ip found = untouched;
-    struct err e = {0};
+    struct err e = {};
     struct addr web = ip(WEB);
     struct addr private = ip("10.0.1.10");
 
@@ -113,7 +113,7 @@ ec2_describe_elastic_ip_other_address_never_taken_for_it(void **state)
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct ec2_elastic_ip found = untouched;
-        struct err e = {0};
+        struct err e = {};
 
         print_message("  %s for %s\n", cases[i].answered, cases[i].asked);
         FAKE_SCRIPT(f, {.status = 200, .answer = cases[i].answer});
@@ -159,11 +159,11 @@ ec2_describe_elastic_ip_wrong_answers_refused(void **state)
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct ec2_elastic_ip found = untouched;
-        struct err e = {0};
+        struct err e = {};
 
         print_message("  %s\n", cases[i].name);
         FAKE_SCRIPT(f, {.status = 200, .answer = cases[i].answer});
-        assert_int_equal(describe(f, ALLOC, NULL, &found, &e), -ERR_MALFORMED);
+        assert_int_equal(describe(f, ALLOC, nullptr, &found, &e), -ERR_MALFORMED);
         assert_begins(e.text, "invalid reply, probably not from AWS API (");
         assert_string_equal(found.allocation_id, "before");
     }
@@ -175,7 +175,7 @@ ec2_describe_elastic_ip_by_address_without_id_refused(void **state)
 {
     struct fake *f = *state;
     struct ec2_elastic_ip found = untouched;
-    struct err e = {0};
+    struct err e = {};
 
     FAKE_SCRIPT(f, {.status = 200, .answer = ELASTIC_IPS(IDLE(WEB, ""))},
                 {.status = 200,
@@ -192,10 +192,7 @@ struct refusal {
     int code;
 };
 
-#define REFUSES(status_, code)                                                                     \
-    {                                                                                              \
-        .status = (status_), .answer = FAKE_EC2_ERROR(code, "m")                                   \
-    }
+#define REFUSES(status_, code) {.status = (status_), .answer = FAKE_EC2_ERROR(code, "m")}
 
 static void
 ec2_describe_elastic_ip_errors_by_class(void **state)
@@ -211,10 +208,10 @@ ec2_describe_elastic_ip_errors_by_class(void **state)
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct ec2_elastic_ip found = untouched;
-        struct err e = {0};
+        struct err e = {};
 
         FAKE_SCRIPT(f, cases[i].rule);
-        assert_int_equal(describe(f, ALLOC, NULL, &found, &e), cases[i].code);
+        assert_int_equal(describe(f, ALLOC, nullptr, &found, &e), cases[i].code);
         assert_string_equal(found.allocation_id, "before");
         assert_string_equal(e.action, e.code == -ERR_CANCELLED ? "" : "ec2:DescribeAddresses");
     }
@@ -226,11 +223,11 @@ ec2_describe_elastic_ip_lost_answer_asked_again(void **state)
 {
     struct fake *f = *state;
     struct ec2_elastic_ip found = untouched;
-    struct err e = {0};
+    struct err e = {};
 
     FAKE_SCRIPT(f, {.error = ERR_NETWORK, .sent = true},
                 {.status = 200, .answer = ELASTIC_IPS(IDLE(WEB, ALLOC))});
-    assert_int_equal(describe(f, ALLOC, NULL, &found, &e), 0);
+    assert_int_equal(describe(f, ALLOC, nullptr, &found, &e), 0);
     assert_string_equal(found.allocation_id, ALLOC);
     assert_int_equal(f->n_requests, 2);
 }
@@ -268,7 +265,7 @@ list_of(const struct held held[6])
 {
     struct list list = {.n = 0};
 
-    for (; held[list.n].address != NULL; list.n++) {
+    for (; held[list.n].address != nullptr; list.n++) {
         list.items[list.n] = ip(held[list.n].address);
         (void)snprintf(list.holders[list.n].eni_id, AWS_ID_MAX, "%s", held[list.n].eni_id);
     }
@@ -299,7 +296,7 @@ ec2_find_holders_does_without_managed_resources_if_refused(void **state)
 {
     struct fake *f = *state;
     struct list list = LIST({"10.0.1.100", BEFORE});
-    struct err e = {0};
+    struct err e = {};
 
     FAKE_SCRIPT(
         f, {.body = MANAGED, .status = 400, .answer = FAKE_EC2_ERROR("UnknownParameter", "m")},
@@ -316,7 +313,7 @@ ec2_find_holders_asks_for_each_family_at_once(void **state)
     struct fake *f = *state;
     struct list list =
         LIST({"10.0.1.100", BEFORE}, {"2001:DB8:0:0::100", BEFORE}, {"10.0.1.101", BEFORE});
-    struct err e = {0};
+    struct err e = {};
 
     FAKE_SCRIPT(f,
                 {.body = "addresses.private-ip-address",
@@ -353,7 +350,7 @@ ec2_find_holders_exact_address_only(void **state)
 {
     struct fake *f = *state;
     struct list list = LIST({WEB, BEFORE}, {"52.9.0.123", BEFORE}, {"10.0.1.1", BEFORE});
-    struct err e = {0};
+    struct err e = {};
 
     FAKE_SCRIPT(f,
                 {.status = 200,
@@ -373,7 +370,7 @@ ec2_find_holders_none_has_them(void **state)
 {
     struct fake *f = *state;
     struct list list = LIST({"10.0.1.100", BEFORE});
-    struct err e = {0};
+    struct err e = {};
 
     FAKE_SCRIPT(f, {.status = 200, .answer = INTERFACES("")});
     assert_int_equal(find(f, &list, &e), 0);
@@ -387,7 +384,7 @@ ec2_find_holders_primary_of_both_families(void **state)
     struct fake *f = *state;
     struct list list =
         LIST({"10.0.1.10", BEFORE}, {"2001:db8::1", BEFORE}, {"2001:db8::2", BEFORE});
-    struct err e = {0};
+    struct err e = {};
 
     FAKE_SCRIPT(
         f,
@@ -409,7 +406,7 @@ ec2_find_holders_no_address_asks_nothing(void **state)
 {
     struct fake *f = *state;
     struct list list = {.n = 0};
-    struct err e = {0};
+    struct err e = {};
 
     f->get_error = -ERR_NO_CREDENTIALS; /* nor for credentials */
     assert_int_equal(find(f, &list, &e), 0);
@@ -439,7 +436,7 @@ ec2_find_holders_wrong_answers_leave_the_result(void **state)
     struct list list = LIST({"10.0.1.100", BEFORE});
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct err e = {0};
+        struct err e = {};
 
         print_message("  %s\n", cases[i].name);
         FAKE_SCRIPT(f, {.status = 200, .answer = cases[i].answer});
@@ -460,7 +457,7 @@ ec2_find_holders_one_family_lost_is_its_error(void **state)
     for (unsigned v6_fails = 0; v6_fails < 2; v6_fails++) {
         static const char *const filters[] = {"Filter.2.Name=addresses.",
                                               "Filter.2.Name=ipv6-addresses."};
-        struct err e = {0};
+        struct err e = {};
 
         FAKE_SCRIPT(f, {.body = filters[v6_fails], .status = 403, .answer = DENIES},
                     {.body = filters[1 - v6_fails],
@@ -479,7 +476,7 @@ ec2_find_holders_cancelled_tells_so(void **state)
 {
     struct fake *f = *state;
     struct list list = LIST({"10.0.1.100", BEFORE}, {"2001:db8::100", BEFORE});
-    struct err e = {0};
+    struct err e = {};
 
     f->cancel_sleep = 1;
     FAKE_SCRIPT(f, {.body = "Filter.2.Name=addresses.", .status = 403, .answer = DENIES},
@@ -493,7 +490,7 @@ ec2_find_holders_more_than_an_interface_has_refused(void **state)
 {
     struct fake *f = *state;
     struct list list = {.holders = {{.eni_id = "before"}}, .n = ADDR_LIST_MAX + 1};
-    struct err e = {0};
+    struct err e = {};
 
     assert_int_equal(find(f, &list, &e), -ERR_BUG);
     assert_string_equal(list.holders[0].eni_id, "before");
@@ -522,5 +519,5 @@ main(void)
         FAKE_TEST(ec2_find_holders_more_than_an_interface_has_refused),
     };
 
-    return cmocka_run_group_tests_name("ec2_addresses", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("ec2_addresses", tests, nullptr, nullptr);
 }

@@ -42,8 +42,8 @@ ec2_describe_instances_reads_every_state(void **state)
     struct fake *f = *state;
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct ec2_instance_list found = {0};
-        struct err e = {0};
+        struct ec2_instance_list found = {};
+        struct err e = {};
 
         FAKE_SCRIPT(f, {.status = 200, .answer = cases[i].answer});
         assert_int_equal(
@@ -66,9 +66,7 @@ static void
 ec2_describe_instances_skips_unknown_ids_without_a_filter(void **state)
 {
 #define REFUSES(part, status_, code)                                                               \
-    {                                                                                              \
-        .body = (part), .status = (status_), .answer = FAKE_EC2_ERROR(code, "m")                   \
-    }
+    {.body = (part), .status = (status_), .answer = FAKE_EC2_ERROR(code, "m")}
 #define ONE_IS_KNOWN                                                                               \
     REFUSES("InstanceId.2=", 400, "InvalidInstanceID.NotFound"),                                   \
     {                                                                                              \
@@ -78,10 +76,10 @@ ec2_describe_instances_skips_unknown_ids_without_a_filter(void **state)
     static const char *const ids[] = {OTHER, ID};
     static const struct ec2_instance_query query = {
         .filter = EC2_FILTER_ID, .values = ids, .n_values = 2};
-    OCF_EC2_INSTANCES struct ec2_instance_list found = {0};
+    OCF_EC2_INSTANCES struct ec2_instance_list found = {};
     struct fake *f = *state;
     struct deadline d = fake_deadline(f, 30000);
-    struct err e = {0};
+    struct err e = {};
 
     FAKE_SCRIPT(f, REFUSES("Filter", 503, "Unavailable"), ONE_IS_KNOWN,
                 REFUSES("InstanceId.1=" OTHER, 400, "InvalidInstanceID.NotFound"));
@@ -99,9 +97,9 @@ ec2_describe_instances_passes_ids_if_the_filter_is_throttled(void **state)
     static const char *const id = ID;
     static const struct ec2_instance_query query = {
         .filter = EC2_FILTER_ID, .values = &id, .n_values = 1};
-    OCF_EC2_INSTANCES struct ec2_instance_list found = {0};
+    OCF_EC2_INSTANCES struct ec2_instance_list found = {};
     struct fake *f = *state;
-    struct err e = {0};
+    struct err e = {};
 
     FAKE_SCRIPT(f, REFUSES("Filter", 503, "RequestLimitExceeded"),
                 {.body = "InstanceId.1=" ID,
@@ -129,10 +127,10 @@ ec2_describe_instances_reads_addresses_and_a_tag(void **state)
     static const char *const addresses[] = {"10.0.0.1", "10.0.0.10", "2001:db8::1"};
     struct ec2_instance_query query = {
         .filter = EC2_FILTER_IPV4, .values = addresses, .n_values = 1, .tag = "Name"};
-    OCF_EC2_INSTANCES struct ec2_instance_list found = {0};
-    OCF_EC2_INSTANCES struct ec2_instance_list newer = {0};
+    OCF_EC2_INSTANCES struct ec2_instance_list found = {};
+    OCF_EC2_INSTANCES struct ec2_instance_list newer = {};
     struct fake *f = *state;
-    struct err e = {0};
+    struct err e = {};
 
     FAKE_SCRIPT(f, {.body = "MaxResults=1000",
                     .times = 2,
@@ -166,7 +164,7 @@ ec2_stop_and_start_send_the_documented_parameters(void **state)
     struct fake *f = *state;
     struct deadline d = fake_deadline(f, 30000);
     enum ec2_instance_state before = EC2_INSTANCE_PENDING;
-    struct err e = {0};
+    struct err e = {};
 
     FAKE_SCRIPT(f, {.error = ERR_NETWORK, .sent = true}, {WAS("running")}, {WAS("stopping")},
                 {WAS("stopped")});
@@ -192,8 +190,8 @@ ec2_describe_instances_reads_all_pages(void **state)
     const struct ec2_instance_query of_vpc = {
         .filter = "vpc-id", .values = &vpc, .n_values = 1, .is_broad = true};
     struct fake *f = *state;
-    struct ec2_instance_list all = {0};
-    struct err e = {0};
+    struct ec2_instance_list all = {};
+    struct err e = {};
 
     FAKE_SCRIPT(f,
                 {.status = 200,
@@ -219,10 +217,10 @@ ec2_describe_instances_reads_all_pages(void **state)
 static void
 ec2_describe_instances_fails_with_the_error_of_any_page(void **state)
 {
-    static const struct ec2_instance_query of_all = {.filter = NULL};
+    static const struct ec2_instance_query of_all = {.filter = nullptr};
     struct fake *f = *state;
     struct ec2_instance_list all = {.n = 7};
-    struct err e = {0};
+    struct err e = {};
 
     FAKE_SCRIPT(
         f,
@@ -253,5 +251,5 @@ main(void)
         FAKE_TEST(ec2_describe_instances_fails_with_the_error_of_any_page),
     };
 
-    return cmocka_run_group_tests_name("ec2_instances", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("ec2_instances", tests, nullptr, nullptr);
 }

@@ -77,14 +77,12 @@
                        "</additionalRoutesAvailable>")
 
 #define SAYS(host, action, text)                                                                   \
-    {                                                                                              \
-        .url = (host), .body = "Action=" action "&", .status = 200, .answer = (text)               \
-    }
+    {.url = (host), .body = "Action=" action "&", .status = 200, .answer = (text)}
 #define FAILS(host, action, aws_code)                                                              \
-    {                                                                                              \
-        .url = (host), .body = "Action=" action "&", .status = 400,                                \
-        .answer = FAKE_EC2_ERROR(aws_code, "m")                                                    \
-    }
+    {.url = (host),                                                                                \
+     .body = "Action=" action "&",                                                                 \
+     .status = 400,                                                                                \
+     .answer = FAKE_EC2_ERROR(aws_code, "m")}
 
 /* A region with a VPC, a TGW, and one peering. */
 #define SAYS_VPC_TABLES(host)                                                                      \
@@ -104,7 +102,7 @@
 
 /* --- the world ------------------------------------------------------------------------------ */
 
-#define REGIONS_MAX 2
+constexpr int REGIONS_MAX = 2;
 
 /* The own region and another one, with a session each. */
 struct world {
@@ -277,7 +275,7 @@ static void
 tgw_read_both_families_asked_apart_and_put_together(void **state)
 {
     struct fake *f = *state;
-    const struct ec2_route_table *t = NULL;
+    const struct ec2_route_table *t = nullptr;
     WORLD *w = new_world(f);
 
     w->n_destinations = 2;
@@ -312,7 +310,7 @@ static void
 tgw_read_follows_the_pages_of_every_answer(void **state)
 {
     struct fake *f = *state;
-    const struct tgw_region *r = NULL;
+    const struct tgw_region *r = nullptr;
     WORLD *w = new_world(f);
 
     FAKE_SCRIPT(
@@ -472,7 +470,7 @@ static void
 tgw_read_only_what_is_available_counts(void **state)
 {
     struct fake *f = *state;
-    const struct tgw_region *r = NULL;
+    const struct tgw_region *r = nullptr;
     WORLD *w = new_world(f);
 
     FAKE_SCRIPT(
@@ -534,21 +532,21 @@ tgw_read_routes_of_every_kind(void **state)
         {"a whole prefix list",
          "<item><prefixListId>pl-1</prefixListId>" TO(
              ATTACH) "<type>static</type><state>active</state></item>",
-         NULL, false, false},
+         nullptr, false, false},
         {"made as a blackhole", TO_VIP("", "static", "blackhole"), "", false, true},
         {"attachment is gone", TO_VIP(TO(ATTACH), "static", "blackhole"), ATTACH, false, true},
-        {"being deleted", TO_VIP(TO(ATTACH), "static", "deleting"), NULL, false, false},
-        {"deleted", TO_VIP(TO(ATTACH), "static", "deleted"), NULL, false, false},
+        {"being deleted", TO_VIP(TO(ATTACH), "static", "deleting"), nullptr, false, false},
+        {"deleted", TO_VIP(TO(ATTACH), "static", "deleted"), nullptr, false, false},
         {"other destinations",
          TGW_ROUTE("10.1.0.0/24", TO(ATTACH), "static", "active")
              TGW_ROUTE("10.1.0.11/32", TO(ATTACH), "static", "active"),
-         NULL, false, false},
+         nullptr, false, false},
     };
     struct fake *f = *state;
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         char answer[2048];
-        const struct ec2_route_table *t = NULL;
+        const struct ec2_route_table *t = nullptr;
         WORLD *w = new_world(f);
 
         print_message("  %s\n", cases[i].name);
@@ -558,7 +556,7 @@ tgw_read_routes_of_every_kind(void **state)
         assert_int_equal(read_regions(f, w, 1), 0);
         assert_true(w->regions[0].answered);
         t = &w->regions[0].tgw_tables.tables[0];
-        assert_int_equal(t->n_routes, cases[i].attachment_id == NULL ? 0 : 1);
+        assert_int_equal(t->n_routes, cases[i].attachment_id == nullptr ? 0 : 1);
         if (t->n_routes > 0) {
             assert_true(addr_equal(&t->routes[0].destination, &w->destinations[0]));
             assert_string_equal(t->routes[0].target, cases[i].attachment_id);
@@ -706,5 +704,5 @@ main(void)
         FAKE_TEST(tgw_read_oversized_token_is_refused),
     };
 
-    return cmocka_run_group_tests_name("ec2_transit_gateways", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("ec2_transit_gateways", tests, nullptr, nullptr);
 }

@@ -16,8 +16,8 @@ static void
 elbv2_describe_target_health_reads_targets(void **state)
 {
     struct fake *f = *state;
-    struct elbv2_targets t = {0};
-    struct err e = {0};
+    struct elbv2_targets t = {};
+    struct err e = {};
 
     FAKE_SCRIPT(
         f, {.status = 200,
@@ -54,7 +54,7 @@ elbv2_describe_target_health_of_an_empty_group(void **state)
 {
     struct fake *f = *state;
     struct elbv2_targets t = {.n = 7};
-    struct err e = {0};
+    struct err e = {};
 
     FAKE_SCRIPT(f, {.status = 200, .answer = ANSWER("")});
     assert_int_equal(elbv2_describe_target_health(&f->session, ARN, &t, fake_deadline(f, 9000), &e),
@@ -77,7 +77,7 @@ elbv2_describe_target_health_unusable_answers_refused_untouched(void **state)
     for (size_t i = 0; i < ARRAY_LEN(answers); i++) {
         struct fake *f = *state;
         struct elbv2_targets t = {.n = 7};
-        struct err e = {0};
+        struct err e = {};
 
         FAKE_SCRIPT(f, {.status = 200, .answer = answers[i]});
         assert_int_equal(
@@ -96,7 +96,7 @@ elbv2_describe_target_health_oversized_answer_refused(void **state)
     struct fake *f = *state;
     OCF_BUF struct buf answer = BUF_INIT(1 << 20);
     struct elbv2_targets t = {.n = 7};
-    struct err e = {0};
+    struct err e = {};
 
     assert_int_equal(buf_adds(&answer, "<DescribeTargetHealthResponse><DescribeTargetHealthResult>"
                                        "<TargetHealthDescriptions>"),
@@ -117,8 +117,8 @@ static void
 elbv2_describe_target_health_of_no_group_is_not_found(void **state)
 {
     struct fake *f = *state;
-    struct elbv2_targets t = {0};
-    struct err e = {0};
+    struct elbv2_targets t = {};
+    struct err e = {};
 
     FAKE_SCRIPT(f, {.status = 400,
                     .answer = "<ErrorResponse><Error><Code>TargetGroupNotFound</Code><Message>One "
@@ -153,8 +153,8 @@ elbv2_describe_health_check_reads_interval_and_threshold(void **state)
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct fake *f = *state;
-        struct elbv2_health_check check = {0};
-        struct err e = {0};
+        struct elbv2_health_check check = {};
+        struct err e = {};
 
         FAKE_SCRIPT(f, {.status = 200, .answer = cases[i].answer});
         assert_int_equal(
@@ -177,5 +177,5 @@ main(void)
         FAKE_TEST(elbv2_describe_target_health_of_no_group_is_not_found),
     };
 
-    return cmocka_run_group_tests_name("elbv2", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("elbv2", tests, nullptr, nullptr);
 }

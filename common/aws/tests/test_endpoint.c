@@ -6,11 +6,11 @@
 
 /* A comparison of every region with an SDK's rules is in cts/tests/unit/test_endpoints.py. */
 
-#define DUALSTACK ENDPOINT_DUALSTACK
-#define FIPS      ENDPOINT_FIPS
+constexpr unsigned DUALSTACK = ENDPOINT_DUALSTACK;
+constexpr unsigned FIPS = ENDPOINT_FIPS;
 
 static void
-endpoint_resolve_known_regions_give_hosts(void **state)
+endpoint_resolve_known_regions_give_hosts(void **)
 {
     static const struct {
         const char *service;
@@ -35,10 +35,9 @@ endpoint_resolve_known_regions_give_hosts(void **state)
         {"ec2", "ap-future-9", 0, "ec2.ap-future-9.amazonaws.com", "ap-future-9"},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct endpoint found = {.host = ""};
-        struct err e = {0};
+        struct err e = {};
 
         assert_int_equal(
             endpoint_resolve(cases[i].service, cases[i].region, cases[i].variant, &found, &e), 0);
@@ -48,7 +47,7 @@ endpoint_resolve_known_regions_give_hosts(void **state)
 }
 
 static void
-endpoint_resolve_bad_region_refused_untouched(void **state)
+endpoint_resolve_bad_region_refused_untouched(void **)
 {
     static const char *const regions[] = {
         "",
@@ -66,10 +65,9 @@ endpoint_resolve_bad_region_refused_untouched(void **state)
         "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa", /* 40 */
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(regions); i++) {
         struct endpoint found = {.host = "before"};
-        struct err e = {0};
+        struct err e = {};
         char shown[64];
 
         text_one_line(regions[i], shown, sizeof(shown));
@@ -81,29 +79,27 @@ endpoint_resolve_bad_region_refused_untouched(void **state)
 }
 
 static void
-endpoint_resolve_longest_region_fits(void **state)
+endpoint_resolve_longest_region_fits(void **)
 {
     struct endpoint found = {.host = ""};
     char longest[ENDPOINT_REGION_MAX] = "cn-";
 
-    (void)state;
     memset(longest + 3, 'a', sizeof(longest) - 4);
     assert_int_equal(
-        endpoint_resolve("elasticloadbalancing", longest, FIPS | DUALSTACK, &found, NULL), 0);
+        endpoint_resolve("elasticloadbalancing", longest, FIPS | DUALSTACK, &found, nullptr), 0);
     assert_string_equal(found.signing_region, longest);
     assert_non_null(strstr(found.host, ".api.amazonwebservices.com.cn"));
 }
 
 static void
-endpoint_resolve_oversized_service_is_bug(void **state)
+endpoint_resolve_oversized_service_is_bug(void **)
 {
     struct endpoint found = {.host = "before"};
     char service[200];
 
-    (void)state;
     memset(service, 's', sizeof(service) - 1);
     service[sizeof(service) - 1] = '\0';
-    assert_int_equal(endpoint_resolve(service, "us-east-1", 0, &found, NULL), -ERR_BUG);
+    assert_int_equal(endpoint_resolve(service, "us-east-1", 0, &found, nullptr), -ERR_BUG);
     assert_string_equal(found.host, "before");
 }
 
@@ -117,5 +113,5 @@ main(void)
         cmocka_unit_test(endpoint_resolve_oversized_service_is_bug),
     };
 
-    return cmocka_run_group_tests_name("endpoint", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("endpoint", tests, nullptr, nullptr);
 }

@@ -7,7 +7,7 @@ static enum err_code
 classify(const char *aws_code, const char *message, long status)
 {
     OCF_BUF struct buf body = BUF_INIT(1024);
-    struct err e = {0};
+    struct err e = {};
 
     buf_addf(&body, "<E><Error><Code>%s</Code><Message>%s</Message></Error></E>", aws_code,
              message);
@@ -15,7 +15,7 @@ classify(const char *aws_code, const char *message, long status)
 }
 
 static void
-aws_classify_every_known_code(void **state)
+aws_classify_every_known_code(void **)
 {
     static const struct {
         enum err_class class;
@@ -47,9 +47,8 @@ aws_classify_every_known_code(void **state)
           "DryRunOperation"}},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        for (size_t k = 0; k < ARRAY_LEN(cases[i].codes) && cases[i].codes[k] != NULL; k++) {
+        for (size_t k = 0; k < ARRAY_LEN(cases[i].codes) && cases[i].codes[k] != nullptr; k++) {
             print_message("  %s\n", cases[i].codes[k]);
             assert_int_equal(err_class(-(int)classify(cases[i].codes[k], "", 400)), cases[i].class);
         }
@@ -57,7 +56,7 @@ aws_classify_every_known_code(void **state)
 }
 
 static void
-aws_classify_unknown_code_goes_by_status(void **state)
+aws_classify_unknown_code_goes_by_status(void **)
 {
     static const struct {
         const char *aws_code;
@@ -83,14 +82,13 @@ aws_classify_unknown_code_goes_by_status(void **state)
         {"AccessDenied", 503, ERR_DENIED},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         assert_int_equal(classify(cases[i].aws_code, "", cases[i].status), cases[i].code);
     }
 }
 
 static void
-aws_classify_auth_failure_of_an_object_is_no_matter_of_keys(void **state)
+aws_classify_auth_failure_of_an_object_is_no_matter_of_keys(void **)
 {
     static const struct {
         const char *message;
@@ -102,7 +100,6 @@ aws_classify_auth_failure_of_an_object_is_no_matter_of_keys(void **state)
         {"Not authorized for images: [ami-1]", ERR_REJECTED},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         assert_int_equal(classify("AuthFailure", cases[i].message, 400), cases[i].code);
         assert_int_equal(classify("SignatureDoesNotMatch", cases[i].message, 403), ERR_CREDENTIALS);
@@ -110,12 +107,11 @@ aws_classify_auth_failure_of_an_object_is_no_matter_of_keys(void **state)
 }
 
 static void
-aws_classify_changes_quotes_but_keeps_apostrophes(void **state)
+aws_classify_changes_quotes_but_keeps_apostrophes(void **)
 {
     OCF_BUF struct buf body = BUF_INIT(1024);
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     buf_adds(&body, "<E><Error><Code>X</Code><Message>'a' can't be the users' id='it's', or ''"
                     "</Message></Error></E>");
     assert_int_equal(aws_classify("Act", 400, &body, &e), -ERR_REJECTED);
@@ -132,5 +128,5 @@ main(void)
         cmocka_unit_test(aws_classify_changes_quotes_but_keeps_apostrophes),
     };
 
-    return cmocka_run_group_tests_name("errors", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("errors", tests, nullptr, nullptr);
 }

@@ -25,9 +25,9 @@
  * another.
  */
 
-#define REQUEST_MAX  4096
-#define REQUESTS_MAX 64
-#define BIG_BODY     100000
+constexpr int REQUEST_MAX = 4096;
+constexpr int REQUESTS_MAX = 64;
+constexpr int BIG_BODY = 100000;
 
 struct seen {
     unsigned n_connections;
@@ -178,10 +178,10 @@ is_complete(const char *text)
     const char *length = strcasestr(text, "\r\nContent-Length:");
     size_t body_len = 0;
 
-    if (end == NULL) {
+    if (end == nullptr) {
         return false;
     }
-    if (length != NULL && length < end) {
+    if (length != nullptr && length < end) {
         (void)sscanf(strchr(length, ':') + 1, "%zu", &body_len);
     }
     return strlen(end + 4) >= body_len;
@@ -271,7 +271,7 @@ serve_tls(int fd, SSL_CTX *context)
     char text[REQUEST_MAX];
     int n = 0;
 
-    if (ssl != NULL && SSL_set_fd(ssl, fd) == 1 && SSL_accept(ssl) == 1) {
+    if (ssl != nullptr && SSL_set_fd(ssl, fd) == 1 && SSL_accept(ssl) == 1) {
         n = SSL_read(ssl, text, sizeof(text));
         if (n > 0) {
             (void)__atomic_fetch_add(&seen->n_tls_bytes, (unsigned)n, __ATOMIC_SEQ_CST);
@@ -286,8 +286,8 @@ serve_tls(int fd, SSL_CTX *context)
 static EVP_PKEY *
 make_key(void)
 {
-    EVP_PKEY_CTX *generator = EVP_PKEY_CTX_new_id(EVP_PKEY_EC, NULL);
-    EVP_PKEY *key = NULL;
+    EVP_PKEY_CTX *generator = EVP_PKEY_CTX_new_id(EVP_PKEY_EC, nullptr);
+    EVP_PKEY *key = nullptr;
 
     assert_non_null(generator);
     assert_int_equal(EVP_PKEY_keygen_init(generator), 1);
@@ -305,10 +305,11 @@ make_context(const char *host, const char *path)
     EVP_PKEY *key = make_key();
     X509 *cert = X509_new();
     X509_NAME *name = X509_NAME_new();
-    X509_EXTENSION *san = X509V3_EXT_conf_nid(NULL, NULL, NID_subject_alt_name, host);
+    X509_EXTENSION *san = X509V3_EXT_conf_nid(nullptr, nullptr, NID_subject_alt_name, host);
     FILE *file = fopen(path, "we");
 
-    assert_true(context != NULL && key != NULL && cert != NULL && name != NULL && san != NULL);
+    assert_true(context != nullptr && key != nullptr && cert != nullptr && name != nullptr &&
+                san != nullptr);
     assert_non_null(file);
     assert_int_equal(X509_NAME_add_entry_by_txt(name, "CN", MBSTRING_ASC,
                                                 (const unsigned char *)host, -1, -1, 0),
@@ -357,12 +358,13 @@ serve(const int listeners[N_SERVERS], SSL_CTX *const contexts[N_SERVERS])
         }
         (void)poll(p, N_SERVERS, -1);
         for (size_t i = 0; i < N_SERVERS; i++) {
-            int fd =
-                (p[i].revents & POLLIN) == 0 ? -1 : accept4(listeners[i], NULL, NULL, SOCK_CLOEXEC);
+            int fd = (p[i].revents & POLLIN) == 0
+                         ? -1
+                         : accept4(listeners[i], nullptr, nullptr, SOCK_CLOEXEC);
 
             if (fd >= 0 && harness_fork() == 0) {
                 (void)__atomic_fetch_add(&seen->n_connections, 1, __ATOMIC_SEQ_CST);
-                if (contexts[i] == NULL) {
+                if (contexts[i] == nullptr) {
                     serve_plain(fd);
                 } else {
                     serve_tls(fd, contexts[i]);
@@ -394,7 +396,7 @@ allow_old_tls(void)
     static const char text[] = "openssl_conf = all\n[all]\nssl_conf = ssl\n"
                                "[ssl]\nsystem_default = old\n"
                                "[old]\nMinProtocol = TLSv1\nCipherString = ALL@SECLEVEL=0\n";
-    FILE *file = NULL;
+    FILE *file = nullptr;
 
     make_path(openssl_path);
     file = fopen(openssl_path, "we");
@@ -405,14 +407,13 @@ allow_old_tls(void)
 }
 
 static int
-start_server(void **state)
+start_server(void **)
 {
     int listeners[N_SERVERS];
     uint16_t ports[N_SERVERS];
-    SSL_CTX *contexts[N_SERVERS] = {NULL};
+    SSL_CTX *contexts[N_SERVERS] = {nullptr};
 
-    (void)state;
-    seen = mmap(NULL, sizeof(*seen), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    seen = mmap(nullptr, sizeof(*seen), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     if (seen == MAP_FAILED) {
         return -1;
     }
@@ -450,11 +451,10 @@ start_server(void **state)
 }
 
 static int
-stop_server(void **state)
+stop_server(void **)
 {
-    (void)state;
     (void)kill(server_pid, SIGKILL);
-    (void)waitpid(server_pid, NULL, 0);
+    (void)waitpid(server_pid, nullptr, 0);
     (void)unlink(ca_path);
     (void)unlink(wrong_ca_path);
     (void)unlink(old_ca_path);
@@ -463,9 +463,8 @@ stop_server(void **state)
 }
 
 static int
-forget(void **state)
+forget(void **)
 {
-    (void)state;
     memset(seen, 0, sizeof(*seen));
     return 0;
 }
@@ -473,7 +472,7 @@ forget(void **state)
 static uint64_t
 now_ms(void)
 {
-    return clock_system.mono_ms(NULL);
+    return clock_system.mono_ms(nullptr);
 }
 
 /* One request by a transport of its own. */
@@ -499,25 +498,25 @@ static int
 ask(const struct once *o, struct http_exchange *x)
 {
     struct deadline d =
-        deadline_in(&clock_system, NULL, 20000, o->cancel_fd == 0 ? -1 : o->cancel_fd);
+        deadline_in(&clock_system, nullptr, 20000, o->cancel_fd == 0 ? -1 : o->cancel_fd);
     struct http_exchange *const all[] = {x};
     struct http_transport transport;
     char url[256];
     int rc = 0;
 
-    (void)snprintf(url, sizeof(url), "%s%s", o->base == NULL ? plain : o->base, o->path);
+    (void)snprintf(url, sizeof(url), "%s%s", o->base == nullptr ? plain : o->base, o->path);
     http_exchange_done(x);
-    *x = (struct http_exchange){.request = {.method = o->method == NULL ? "GET" : o->method,
+    *x = (struct http_exchange){.request = {.method = o->method == nullptr ? "GET" : o->method,
                                             .url = url,
                                             .body = o->body,
-                                            .body_len = o->body == NULL ? 0 : strlen(o->body),
+                                            .body_len = o->body == nullptr ? 0 : strlen(o->body),
                                             .max_answer = o->max_answer == 0 ? 1000 : o->max_answer,
                                             .attempt_ms = o->attempt_ms == 0 ? 5000 : o->attempt_ms,
                                             .direct = o->direct,
                                             .fresh = o->fresh,
                                             .secret = o->secret}};
     while (x->request.n_headers < ARRAY_LEN(o->headers) &&
-           o->headers[x->request.n_headers] != NULL) {
+           o->headers[x->request.n_headers] != nullptr) {
         x->request.headers[x->request.n_headers] = o->headers[x->request.n_headers];
         x->request.n_headers++;
     }
@@ -528,7 +527,7 @@ ask(const struct once *o, struct http_exchange *x)
 }
 
 static void
-http_answers_with_status_and_body(void **state)
+http_answers_with_status_and_body(void **)
 {
     static const struct {
         const char *path;
@@ -539,9 +538,8 @@ http_answers_with_status_and_body(void **state)
         {"/until-close", 200, "hello"}, {"/fault", 503, "busy"}, {"/continue", 200, "ok"},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        EXCHANGE x = {0};
+        EXCHANGE x = {};
 
         print_message("  %s\n", cases[i].path);
         assert_int_equal(ask(&(struct once){.path = cases[i].path}, &x), 0);
@@ -553,11 +551,10 @@ http_answers_with_status_and_body(void **state)
 }
 
 static void
-http_redirect_not_followed(void **state)
+http_redirect_not_followed(void **)
 {
-    EXCHANGE x = {0};
+    EXCHANGE x = {};
 
-    (void)state;
     assert_int_equal(ask(&(struct once){.path = "/redirect"}, &x), 0);
     assert_int_equal(x.error.code, 0);
     assert_int_equal(x.answer.status, 302);
@@ -565,7 +562,7 @@ http_redirect_not_followed(void **state)
 }
 
 static void
-http_broken_answers_are_errors_that_name_the_host(void **state)
+http_broken_answers_are_errors_that_name_the_host(void **)
 {
     static const struct {
         const char *path;
@@ -577,9 +574,8 @@ http_broken_answers_are_errors_that_name_the_host(void **state)
         {"/no-status", ERR_MALFORMED}, {"/long-status", ERR_MALFORMED},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        EXCHANGE x = {0};
+        EXCHANGE x = {};
 
         print_message("  %s\n", cases[i].path);
         assert_int_equal(ask(&(struct once){.path = cases[i].path}, &x), 0);
@@ -591,14 +587,13 @@ http_broken_answers_are_errors_that_name_the_host(void **state)
 }
 
 static void
-http_silent_server_times_out_at_the_cap(void **state)
+http_silent_server_times_out_at_the_cap(void **)
 {
     static const char *const paths[] = {"/silent", "/stuck"};
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(paths); i++) {
         uint64_t begun_ms = now_ms();
-        EXCHANGE x = {0};
+        EXCHANGE x = {};
 
         assert_int_equal(ask(&(struct once){.path = paths[i], .attempt_ms = 200}, &x), 0);
         assert_int_equal(x.error.code, -ERR_TIMEOUT);
@@ -610,8 +605,8 @@ http_silent_server_times_out_at_the_cap(void **state)
 
 /* --- what becomes of a write that is given up ------------------------------------------------- */
 
-#define SMALL_BUFFER 4096
-#define LARGE_BODY   (16U << 20) /* more than the buffers of both ends hold */
+constexpr int SMALL_BUFFER = 4096;
+constexpr unsigned LARGE_BODY = 16U << 20; /* more than the buffers of both ends hold */
 
 /* A server of this process that has not accepted anything yet; its base URL goes to out. */
 static int
@@ -645,15 +640,14 @@ read_to_end(int fd)
 
 /* What the kernel holds of it must not go out when the network is whole again. */
 static void
-http_write_given_up_is_not_sent_later(void **state)
+http_write_given_up_is_not_sent_later(void **)
 {
     OCF_FREE char *body = malloc(LARGE_BODY + 1);
     char base[64];
     OCF_CLOSE int listener = listen_unread(base);
     OCF_CLOSE int fd = -1;
-    EXCHANGE x = {0};
+    EXCHANGE x = {};
 
-    (void)state;
     memset(body, 'x', LARGE_BODY);
     body[LARGE_BODY] = '\0';
     assert_int_equal(ask(&(struct once){.base = base,
@@ -665,7 +659,7 @@ http_write_given_up_is_not_sent_later(void **state)
                          &x),
                      0);
     assert_int_equal(x.error.code, -ERR_TIMEOUT);
-    fd = accept4(listener, NULL, NULL, SOCK_CLOEXEC);
+    fd = accept4(listener, nullptr, nullptr, SOCK_CLOEXEC);
     assert_true(fd >= 0);
     assert_int_equal(read_to_end(fd), ECONNRESET);
 }
@@ -678,7 +672,7 @@ ask_in_child(const struct once *o)
 
     assert_true(pid >= 0);
     if (pid == 0) {
-        EXCHANGE x = {0};
+        EXCHANGE x = {};
 
         (void)ask(o, &x);
         _exit(0);
@@ -688,7 +682,7 @@ ask_in_child(const struct once *o)
 
 /* The executor kills who does not end in time, and the kernel whoever uses too much. */
 static void
-http_write_of_a_process_that_is_killed_is_not_sent_later(void **state)
+http_write_of_a_process_that_is_killed_is_not_sent_later(void **)
 {
     OCF_FREE char *body = malloc(LARGE_BODY + 1);
     char base[64];
@@ -697,21 +691,20 @@ http_write_of_a_process_that_is_killed_is_not_sent_later(void **state)
     OCF_CLOSE int fd = -1;
     pid_t pid = -1;
 
-    (void)state;
     memset(body, 'x', LARGE_BODY);
     body[LARGE_BODY] = '\0';
     pid = ask_in_child(
         &(struct once){.base = base, .path = "/", .method = "POST", .body = body, .fresh = true});
-    fd = accept4(listener, NULL, NULL, SOCK_CLOEXEC);
+    fd = accept4(listener, nullptr, nullptr, SOCK_CLOEXEC);
     assert_true(fd >= 0);
     assert_int_equal(recv(fd, first, sizeof(first), 0), 1);
     assert_int_equal(kill(pid, SIGKILL), 0);
-    assert_int_equal(waitpid(pid, NULL, 0), pid);
+    assert_int_equal(waitpid(pid, nullptr, 0), pid);
     assert_int_equal(read_to_end(fd), ECONNRESET);
 }
 
 static void
-http_write_that_was_answered_ends_in_order(void **state)
+http_write_that_was_answered_ends_in_order(void **)
 {
     static const char answer[] = "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n";
     char base[64];
@@ -720,37 +713,35 @@ http_write_that_was_answered_ends_in_order(void **state)
     OCF_CLOSE int fd = -1;
     pid_t pid = -1;
 
-    (void)state;
     pid = ask_in_child(
         &(struct once){.base = base, .path = "/", .method = "POST", .body = "x", .fresh = true});
-    fd = accept4(listener, NULL, NULL, SOCK_CLOEXEC);
+    fd = accept4(listener, nullptr, nullptr, SOCK_CLOEXEC);
     assert_true(fd >= 0);
     assert_true(recv(fd, request, sizeof(request), 0) > 0);
     assert_int_equal(send(fd, answer, sizeof(answer) - 1, 0), sizeof(answer) - 1);
     assert_int_equal(read_to_end(fd), 0);
-    assert_int_equal(waitpid(pid, NULL, 0), pid);
+    assert_int_equal(waitpid(pid, nullptr, 0), pid);
 }
 
 static void
-http_deadline_nearer_than_the_cap_wins(void **state)
+http_deadline_nearer_than_the_cap_wins(void **)
 {
     struct http_exchange x = {.request = {.method = "GET", .max_answer = 100, .attempt_ms = 10000}};
     struct http_exchange *const all[] = {&x};
-    const struct http_options options = {.proxy = NULL};
+    const struct http_options options = {.proxy = nullptr};
     uint64_t begun_ms = now_ms();
     struct http_transport transport;
     char url[100];
 
-    (void)state;
     (void)snprintf(url, sizeof(url), "%s/silent", plain);
     x.request.url = url;
-    assert_int_equal(http_open(&options, &transport, NULL), 0);
+    assert_int_equal(http_open(&options, &transport, nullptr), 0);
     assert_int_equal(
-        transport.send(transport.arg, all, 1, deadline_in(&clock_system, NULL, 200, -1)), 0);
+        transport.send(transport.arg, all, 1, deadline_in(&clock_system, nullptr, 200, -1)), 0);
     assert_int_equal(x.error.code, -ERR_TIMEOUT);
     /* Over already: an attempt, but no wait. 0 must not mean "no limit". */
-    assert_int_equal(transport.send(transport.arg, all, 1, deadline_in(&clock_system, NULL, 0, -1)),
-                     0);
+    assert_int_equal(
+        transport.send(transport.arg, all, 1, deadline_in(&clock_system, nullptr, 0, -1)), 0);
     assert_int_equal(x.error.code, -ERR_TIMEOUT);
     assert_true(now_ms() - begun_ms < 3000);
     http_exchange_done(&x);
@@ -758,11 +749,10 @@ http_deadline_nearer_than_the_cap_wins(void **state)
 }
 
 static void
-http_body_at_and_over_the_maximum(void **state)
+http_body_at_and_over_the_maximum(void **)
 {
-    EXCHANGE x = {0};
+    EXCHANGE x = {};
 
-    (void)state;
     assert_int_equal(ask(&(struct once){.path = "/big", .max_answer = BIG_BODY}, &x), 0);
     assert_int_equal(x.error.code, 0);
     assert_int_equal(x.answer.body.len, BIG_BODY);
@@ -775,28 +765,28 @@ http_body_at_and_over_the_maximum(void **state)
 
 /* Each of them may be so large, but not all of them at once. */
 static void
-http_bodies_together_have_a_maximum(void **state)
+http_bodies_together_have_a_maximum(void **)
 {
     enum { N = HTTP_BODIES_MAX / BIG_BODY + 5 };
-    struct http_exchange x[N] = {0};
+    struct http_exchange x[N] = {};
     struct http_exchange *all[N];
-    const struct http_options options = {.proxy = NULL};
+    const struct http_options options = {.proxy = nullptr};
     struct http_transport transport;
     size_t kept = 0;
     char url[100];
 
-    (void)state;
     (void)snprintf(url, sizeof(url), "%s/big", plain);
     for (size_t i = 0; i < N; i++) {
         x[i].request = (struct http_request){
             .method = "GET", .url = url, .max_answer = BIG_BODY, .attempt_ms = 60000};
         all[i] = &x[i];
     }
-    assert_int_equal(http_open(&options, &transport, NULL), 0);
+    assert_int_equal(http_open(&options, &transport, nullptr), 0);
     for (int round = 0; round < 2; round++) {
         kept = 0;
         assert_int_equal(
-            transport.send(transport.arg, all, N, deadline_in(&clock_system, NULL, 60000, -1)), 0);
+            transport.send(transport.arg, all, N, deadline_in(&clock_system, nullptr, 60000, -1)),
+            0);
         for (size_t i = 0; i < N; i++) {
             assert_int_equal(x[i].error.code, x[i].answer.body.len > 0 ? 0 : -ERR_TOO_BIG);
             kept += x[i].answer.body.len;
@@ -811,13 +801,12 @@ http_bodies_together_have_a_maximum(void **state)
 
 /* Who answers cannot make us keep more than a little, in no part of the answer. */
 static void
-http_endless_head_is_too_big(void **state)
+http_endless_head_is_too_big(void **)
 {
     static const char *const paths[] = {"/endless-head", "/endless-trailers"};
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(paths); i++) {
-        EXCHANGE x = {0};
+        EXCHANGE x = {};
 
         print_message("  %s\n", paths[i]);
         assert_int_equal(ask(&(struct once){.path = paths[i], .attempt_ms = 20000}, &x), 0);
@@ -827,11 +816,10 @@ http_endless_head_is_too_big(void **state)
 
 /* An answer that says it is compressed is what it is; none is asked for. */
 static void
-http_body_is_never_decompressed(void **state)
+http_body_is_never_decompressed(void **)
 {
-    EXCHANGE x = {0};
+    EXCHANGE x = {};
 
-    (void)state;
     assert_int_equal(ask(&(struct once){.path = "/gzip"}, &x), 0);
     assert_int_equal(x.error.code, 0);
     assert_string_equal(buf_str(&x.answer.body), "hello");
@@ -839,11 +827,10 @@ http_body_is_never_decompressed(void **state)
 }
 
 static void
-http_secret_answer_in_a_wiping_buffer(void **state)
+http_secret_answer_in_a_wiping_buffer(void **)
 {
-    EXCHANGE x = {0};
+    EXCHANGE x = {};
 
-    (void)state;
     assert_int_equal(ask(&(struct once){.path = "/ok", .secret = true}, &x), 0);
     assert_true(x.answer.body.secret);
     assert_int_equal(ask(&(struct once){.path = "/ok"}, &x), 0);
@@ -851,7 +838,7 @@ http_secret_answer_in_a_wiping_buffer(void **state)
 }
 
 static void
-http_date_and_request_id_of_the_answer(void **state)
+http_date_and_request_id_of_the_answer(void **)
 {
     static const struct {
         const char *path;
@@ -866,9 +853,8 @@ http_date_and_request_id_of_the_answer(void **state)
         {"/long-id", 0, ""},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        EXCHANGE x = {0};
+        EXCHANGE x = {};
 
         print_message("  %s\n", cases[i].path);
         assert_int_equal(ask(&(struct once){.path = cases[i].path}, &x), 0);
@@ -879,12 +865,11 @@ http_date_and_request_id_of_the_answer(void **state)
 }
 
 static void
-http_content_type_and_chunks_of_the_answer(void **state)
+http_content_type_and_chunks_of_the_answer(void **)
 {
-    EXCHANGE typed = {0};
-    EXCHANGE untyped = {0};
+    EXCHANGE typed = {};
+    EXCHANGE untyped = {};
 
-    (void)state;
     assert_int_equal(ask(&(struct once){.path = "/typed"}, &typed), 0);
     assert_string_equal(typed.answer.content_type, "text/xml;charset=UTF-8");
     assert_true(typed.answer.chunked);
@@ -894,11 +879,10 @@ http_content_type_and_chunks_of_the_answer(void **state)
 }
 
 static void
-http_request_is_sent_as_given(void **state)
+http_request_is_sent_as_given(void **)
 {
-    EXCHANGE x = {0};
+    EXCHANGE x = {};
 
-    (void)state;
     assert_int_equal(ask(&(struct once){.path = "/ok?a=b%20c",
                                         .method = "POST",
                                         .headers = {"X-One: 1", "Content-Type: text/x", "Expect:"},
@@ -916,14 +900,13 @@ http_request_is_sent_as_given(void **state)
 }
 
 static void
-http_refused_connection_sends_nothing(void **state)
+http_refused_connection_sends_nothing(void **)
 {
-    EXCHANGE x = {0};
+    EXCHANGE x = {};
     char base[64];
     uint16_t port = 0;
     int fd = listen_on_loopback(&port);
 
-    (void)state;
     (void)close(fd); /* nobody listens there now */
     (void)snprintf(base, sizeof(base), "http://127.0.0.1:%hu", port);
     assert_int_equal(ask(&(struct once){.base = base, .path = "/ok"}, &x), 0);
@@ -933,11 +916,10 @@ http_refused_connection_sends_nothing(void **state)
 }
 
 static void
-http_unknown_host_and_scheme_are_told_apart(void **state)
+http_unknown_host_and_scheme_are_told_apart(void **)
 {
-    EXCHANGE x = {0};
+    EXCHANGE x = {};
 
-    (void)state;
     /* No DNS server is asked about a name that cannot be one. */
     assert_int_equal(ask(&(struct once){.base = "http://a..b", .path = "/"}, &x), 0);
     assert_int_equal(x.error.code, -ERR_RESOLVE);
@@ -949,7 +931,7 @@ http_unknown_host_and_scheme_are_told_apart(void **state)
 
 /* --- name servers, in namespaces of a process of its own ------------------------------------ */
 
-#define ISOLATED_SKIP 77
+constexpr int ISOLATED_SKIP = 77;
 
 static int
 name_server(const char *address)
@@ -1001,7 +983,7 @@ replace_file(const char *path, const char *text)
     char with[] = "/tmp/test_http-XXXXXX";
     int fd = mkstemp(with);
     bool replaced = fd >= 0 && write(fd, text, strlen(text)) == (ssize_t)strlen(text) &&
-                    fchmod(fd, 0644) == 0 && mount(with, path, "none", MS_BIND, NULL) == 0;
+                    fchmod(fd, 0644) == 0 && mount(with, path, "none", MS_BIND, nullptr) == 0;
 
     if (fd >= 0) {
         (void)close(fd);
@@ -1016,7 +998,7 @@ isolate(void)
     struct ifreq lo = {.ifr_name = "lo", .ifr_flags = IFF_UP | IFF_RUNNING};
     int fd = -1;
     bool isolated = harness_unshare(CLONE_NEWNET | CLONE_NEWNS) &&
-                    mount("none", "/", "none", MS_REC | MS_PRIVATE, NULL) == 0;
+                    mount("none", "/", "none", MS_REC | MS_PRIVATE, nullptr) == 0;
 
     fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
     isolated = isolated && fd >= 0 && ioctl(fd, SIOCSIFFLAGS, &lo) == 0;
@@ -1032,7 +1014,7 @@ look_up_behind_silent_server(void)
     int silent = -1;
     int answers = -1;
     pid_t server = -1;
-    EXCHANGE x = {0};
+    EXCHANGE x = {};
     int code = 0;
 
     if (!isolate()) {
@@ -1053,7 +1035,7 @@ look_up_behind_silent_server(void)
         code = x.error.code;
     }
     (void)kill(server, SIGKILL);
-    (void)waitpid(server, NULL, 0);
+    (void)waitpid(server, nullptr, 0);
     return -code;
 }
 
@@ -1074,11 +1056,10 @@ status_of_isolated(pid_t child)
 
 /* With its usual patience libc asks the second server when an attempt is over. */
 static void
-http_first_name_server_silent_second_is_asked(void **state)
+http_first_name_server_silent_second_is_asked(void **)
 {
     pid_t child = fork();
 
-    (void)state;
     if (child == 0) {
         _exit(look_up_behind_silent_server());
     }
@@ -1086,11 +1067,10 @@ http_first_name_server_silent_second_is_asked(void **state)
 }
 
 static void
-http_proxy_used_unless_direct(void **state)
+http_proxy_used_unless_direct(void **)
 {
-    EXCHANGE x = {0};
+    EXCHANGE x = {};
 
-    (void)state;
     /* The server is the proxy here, so that it is sent whole URLs. */
     assert_int_equal(ask(&(struct once){.base = "http://host.invalid",
                                         .path = "/ok",
@@ -1108,12 +1088,11 @@ http_proxy_used_unless_direct(void **state)
 }
 
 static void
-http_environment_proxy_not_used_for_direct(void **state)
+http_environment_proxy_not_used_for_direct(void **)
 {
-    EXCHANGE direct = {0};
-    EXCHANGE usual = {0};
+    EXCHANGE direct = {};
+    EXCHANGE usual = {};
 
-    (void)state;
     assert_int_equal(setenv("http_proxy", "http://127.0.0.1:1", 1), 0);
     assert_int_equal(ask(&(struct once){.path = "/ok", .direct = true}, &direct), 0);
     assert_int_equal(ask(&(struct once){.path = "/ok"}, &usual), 0);
@@ -1124,7 +1103,7 @@ http_environment_proxy_not_used_for_direct(void **state)
 
 /* Nothing is wrong with AWS or the way there: what has to be mended is named, and only that. */
 static void
-http_proxy_that_fails_is_named(void **state)
+http_proxy_that_fails_is_named(void **)
 {
     char silent[64];
     char refusing[64];
@@ -1136,44 +1115,43 @@ http_proxy_that_fails_is_named(void **state)
         const char *told;
         const char *url;
     } cases[] = {
-        {"no name", "http://proxy.invalid:3128", NULL, NULL,
-         "cannot resolve proxy proxy.invalid:3128 (", NULL},
-        {"nobody there", "http://127.0.0.1:1", NULL, NULL, "cannot connect to proxy 127.0.0.1:1 (",
-         NULL},
-        {"nobody there, of the environment", NULL, "user:pw@127.0.0.1:1", "example.com",
-         "cannot connect to proxy 127.0.0.1:1 (", NULL},
-        {"silent", silent, NULL, NULL, " does not answer (", NULL},
-        {"refuses", refusing, NULL, NULL, " refuses access with HTTP 403", NULL},
-        {"not for this host", NULL, "http://127.0.0.1:1", "other, 127.0.0.1",
+        {"no name", "http://proxy.invalid:3128", nullptr, nullptr,
+         "cannot resolve proxy proxy.invalid:3128 (", nullptr},
+        {"nobody there", "http://127.0.0.1:1", nullptr, nullptr,
+         "cannot connect to proxy 127.0.0.1:1 (", nullptr},
+        {"nobody there, of the environment", nullptr, "user:pw@127.0.0.1:1", "example.com",
+         "cannot connect to proxy 127.0.0.1:1 (", nullptr},
+        {"silent", silent, nullptr, nullptr, " does not answer (", nullptr},
+        {"refuses", refusing, nullptr, nullptr, " refuses access with HTTP 403", nullptr},
+        {"not for this host", nullptr, "http://127.0.0.1:1", "other, 127.0.0.1",
          "cannot connect to AWS API (127.0.0.1:2) (", "https://127.0.0.1:2"},
     };
     unsigned short silent_port = 0;
     int listener = listen_on_loopback(&silent_port);
 
-    (void)state;
     (void)snprintf(silent, sizeof(silent), "http://127.0.0.1:%hu", silent_port);
     (void)snprintf(refusing, sizeof(refusing), "%s", plain);
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        EXCHANGE x = {0};
+        EXCHANGE x = {};
 
         print_message("  %s\n", cases[i].name);
-        if (cases[i].https_proxy != NULL) {
+        if (cases[i].https_proxy != nullptr) {
             assert_int_equal(setenv("https_proxy", cases[i].https_proxy, 1), 0);
             assert_int_equal(setenv("no_proxy", cases[i].no_proxy, 1), 0);
         }
-        assert_int_equal(
-            ask(&(struct once){.base = cases[i].url == NULL ? "https://ec2.invalid" : cases[i].url,
-                               .path = "/ok",
-                               .attempt_ms = 500,
-                               .options = {.proxy = cases[i].proxy}},
-                &x),
-            0);
+        assert_int_equal(ask(&(struct once){.base = cases[i].url == nullptr ? "https://ec2.invalid"
+                                                                            : cases[i].url,
+                                            .path = "/ok",
+                                            .attempt_ms = 500,
+                                            .options = {.proxy = cases[i].proxy}},
+                             &x),
+                         0);
         (void)unsetenv("https_proxy");
         (void)unsetenv("no_proxy");
         print_message("    %s\n", x.error.text);
         assert_non_null(strstr(x.error.text, cases[i].told));
-        assert_int_equal(strstr(x.error.text, "proxy ") != NULL, cases[i].url == NULL);
-        assert_int_equal(x.error.code, cases[i].url == NULL ? -ERR_PROXY : -ERR_CONNECT);
+        assert_int_equal(strstr(x.error.text, "proxy ") != nullptr, cases[i].url == nullptr);
+        assert_int_equal(x.error.code, cases[i].url == nullptr ? -ERR_PROXY : -ERR_CONNECT);
         assert_false(x.answer.sent); /* a write went nowhere, and can be repeated */
         assert_null(strstr(x.error.text, "pw@"));
     }
@@ -1181,13 +1159,12 @@ http_proxy_that_fails_is_named(void **state)
 }
 
 static void
-http_cancel_fd_gives_up_at_once(void **state)
+http_cancel_fd_gives_up_at_once(void **)
 {
     uint64_t begun_ms = now_ms();
-    EXCHANGE x = {0};
+    EXCHANGE x = {};
     int ends[2];
 
-    (void)state;
     assert_int_equal(pipe2(ends, O_CLOEXEC), 0);
     assert_int_equal(write(ends[1], "x", 1), 1);
     assert_int_equal(
@@ -1200,17 +1177,16 @@ http_cancel_fd_gives_up_at_once(void **state)
 }
 
 static void
-http_many_at_once_take_as_long_as_the_longest(void **state)
+http_many_at_once_take_as_long_as_the_longest(void **)
 {
     enum { N = 40 };
-    struct http_exchange x[N] = {0};
+    struct http_exchange x[N] = {};
     struct http_exchange *all[N];
     char urls[N][100];
-    const struct http_options options = {.proxy = NULL};
+    const struct http_options options = {.proxy = nullptr};
     uint64_t begun_ms = now_ms();
     struct http_transport transport;
 
-    (void)state;
     for (size_t i = 0; i < N; i++) {
         (void)snprintf(urls[i], sizeof(urls[i]), "%s%s", plain,
                        i % 4 == 3   ? "/silent"
@@ -1220,9 +1196,9 @@ http_many_at_once_take_as_long_as_the_longest(void **state)
             .method = "GET", .url = urls[i], .max_answer = 100, .attempt_ms = 4000};
         all[i] = &x[i];
     }
-    assert_int_equal(http_open(&options, &transport, NULL), 0);
+    assert_int_equal(http_open(&options, &transport, nullptr), 0);
     assert_int_equal(
-        transport.send(transport.arg, all, N, deadline_in(&clock_system, NULL, 60000, -1)), 0);
+        transport.send(transport.arg, all, N, deadline_in(&clock_system, nullptr, 60000, -1)), 0);
     assert_true(now_ms() - begun_ms < 19000); /* ten silent ones, one after the other, take 40 s */
     for (size_t i = 0; i < N; i++) {
         if (i % 4 == 3) {
@@ -1237,24 +1213,23 @@ http_many_at_once_take_as_long_as_the_longest(void **state)
 }
 
 static void
-http_small_batch_closes_no_connection_of_a_large_one(void **state)
+http_small_batch_closes_no_connection_of_a_large_one(void **)
 {
     enum { N = 12 };
     static const size_t batches[] = {N, 1, N};
-    struct http_exchange x[N] = {0};
+    struct http_exchange x[N] = {};
     struct http_exchange *all[N];
     struct http_transport transport;
     char url[100];
 
-    (void)state;
     (void)snprintf(url, sizeof(url), "%s/keep-alive", plain);
     for (size_t i = 0; i < N; i++) {
         x[i].request = (struct http_request){.method = "GET", .url = url, .attempt_ms = 9999};
         all[i] = &x[i];
     }
-    assert_int_equal(http_open(&(struct http_options){0}, &transport, NULL), 0);
+    assert_int_equal(http_open(&(struct http_options){}, &transport, nullptr), 0);
     for (size_t i = 0; i < ARRAY_LEN(batches); i++) {
-        struct deadline d = deadline_in(&clock_system, NULL, 9999, -1);
+        struct deadline d = deadline_in(&clock_system, nullptr, 9999, -1);
 
         assert_int_equal(transport.send(transport.arg, all, batches[i], d), 0);
     }
@@ -1264,21 +1239,21 @@ http_small_batch_closes_no_connection_of_a_large_one(void **state)
 }
 
 static void
-http_exchange_used_again_starts_afresh(void **state)
+http_exchange_used_again_starts_afresh(void **)
 {
     struct http_exchange x = {.request = {.method = "GET", .max_answer = 100, .attempt_ms = 5000}};
     struct http_exchange *const all[] = {&x};
-    const struct http_options options = {.proxy = NULL};
+    const struct http_options options = {.proxy = nullptr};
     struct http_transport transport;
     char url[100];
 
-    (void)state;
-    assert_int_equal(http_open(&options, &transport, NULL), 0);
+    assert_int_equal(http_open(&options, &transport, nullptr), 0);
     for (int i = 0; i < 2; i++) {
         (void)snprintf(url, sizeof(url), "%s%s", plain, i == 0 ? "/truncated" : "/ok");
         x.request.url = url;
         assert_int_equal(
-            transport.send(transport.arg, all, 1, deadline_in(&clock_system, NULL, 9999, -1)), 0);
+            transport.send(transport.arg, all, 1, deadline_in(&clock_system, nullptr, 9999, -1)),
+            0);
     }
     assert_int_equal(x.error.code, 0);
     assert_string_equal(buf_str(&x.answer.body), "hello");
@@ -1287,11 +1262,10 @@ http_exchange_used_again_starts_afresh(void **state)
 }
 
 static void
-http_untrusted_certificate_sends_nothing(void **state)
+http_untrusted_certificate_sends_nothing(void **)
 {
-    EXCHANGE x = {0};
+    EXCHANGE x = {};
 
-    (void)state;
     assert_int_equal(
         ask(&(struct once){.base = tls, .path = "/ok", .headers = {"X-Secret: s"}}, &x), 0);
     assert_int_equal(x.error.code, -ERR_TLS);
@@ -1301,11 +1275,10 @@ http_untrusted_certificate_sends_nothing(void **state)
 }
 
 static void
-http_certificate_of_another_host_sends_nothing(void **state)
+http_certificate_of_another_host_sends_nothing(void **)
 {
-    EXCHANGE x = {0};
+    EXCHANGE x = {};
 
-    (void)state;
     assert_int_equal(
         ask(&(struct once){.base = wrong, .path = "/ok", .options = {.ca_file = wrong_ca_path}},
             &x),
@@ -1316,16 +1289,15 @@ http_certificate_of_another_host_sends_nothing(void **state)
 }
 
 static void
-http_old_tls_sends_nothing(void **state)
+http_old_tls_sends_nothing(void **)
 {
     const struct once cases[] = {
         {.base = old, .path = "/ok", .options = {.ca_file = old_ca_path}},
         {.path = "/ok", .options = {.ca_file = old_ca_path, .proxy = old}}, /* as a proxy */
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        EXCHANGE x = {0};
+        EXCHANGE x = {};
 
         memset(seen, 0, sizeof(*seen));
         assert_int_equal(ask(&cases[i], &x), 0);
@@ -1338,7 +1310,7 @@ http_old_tls_sends_nothing(void **state)
 
 /* A proxy that is spoken to in TLS is checked as AWS is, and by the same file. */
 static void
-http_proxy_in_tls_is_checked(void **state)
+http_proxy_in_tls_is_checked(void **)
 {
     const struct {
         const char *proxy;
@@ -1346,14 +1318,13 @@ http_proxy_in_tls_is_checked(void **state)
         bool trusted;
     } cases[] = {
         {tls, ca_path, true},
-        {tls, NULL, false},
+        {tls, nullptr, false},
         {tls, wrong_ca_path, false},
         {wrong, wrong_ca_path, false},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        EXCHANGE x = {0};
+        EXCHANGE x = {};
 
         print_message("  %zu\n", i);
         memset(seen, 0, sizeof(*seen));
@@ -1364,14 +1335,15 @@ http_proxy_in_tls_is_checked(void **state)
                 &x),
             0);
         assert_int_equal(x.error.code, cases[i].trusted ? 0 : -ERR_TLS);
-        assert_int_equal(strstr(x.error.text, "certificate of proxy") != NULL, !cases[i].trusted);
+        assert_int_equal(strstr(x.error.text, "certificate of proxy") != nullptr,
+                         !cases[i].trusted);
         assert_int_equal(seen->n_tls_bytes > 0, cases[i].trusted);
     }
 }
 
 /* The proxy is told the host alone; what is for the host is checked and sent inside the tunnel. */
 static void
-http_proxy_sees_nothing_but_the_host(void **state)
+http_proxy_sees_nothing_but_the_host(void **)
 {
     const struct {
         const char *base;
@@ -1379,13 +1351,12 @@ http_proxy_sees_nothing_but_the_host(void **state)
         int code;
     } cases[] = {
         {tls, ca_path, 0},
-        {tls, NULL, -ERR_TLS},
+        {tls, nullptr, -ERR_TLS},
         {wrong, wrong_ca_path, -ERR_TLS},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        EXCHANGE x = {0};
+        EXCHANGE x = {};
 
         memset(seen, 0, sizeof(*seen));
         assert_int_equal(
@@ -1404,7 +1375,7 @@ http_proxy_sees_nothing_but_the_host(void **state)
 
 /* A proxy's password, which only the environment can hold, is in no message. */
 static void
-http_password_of_a_proxy_is_not_told(void **state)
+http_password_of_a_proxy_is_not_told(void **)
 {
     static const char *const proxies[] = {"http://user:first-second@127.0.0.1:1",
                                           "https://user:first-second@127.0.0.1:1",
@@ -1418,9 +1389,8 @@ http_password_of_a_proxy_is_not_told(void **state)
                                           "http://user:first-second",
                                           "http://user:first@second:x"};
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(proxies); i++) {
-        EXCHANGE x = {0};
+        EXCHANGE x = {};
 
         assert_int_equal(setenv("https_proxy", proxies[i], 1), 0);
         assert_int_equal(ask(&(struct once){.base = tls, .path = "/ok"}, &x), 0);
@@ -1433,13 +1403,12 @@ http_password_of_a_proxy_is_not_told(void **state)
 }
 
 static void
-http_proxy_gets_its_password_whether_encoded_or_not(void **state)
+http_proxy_gets_its_password_whether_encoded_or_not(void **)
 {
     static const char *const logins[] = {"svc:a@b/c#d", "svc:a%40b%2Fc%23d"};
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(logins); i++) {
-        EXCHANGE x = {0};
+        EXCHANGE x = {};
         char proxy[128];
 
         memset(seen, 0, sizeof(*seen));
@@ -1458,11 +1427,10 @@ http_proxy_gets_its_password_whether_encoded_or_not(void **state)
 }
 
 static void
-http_password_of_a_proxy_goes_to_no_server(void **state)
+http_password_of_a_proxy_goes_to_no_server(void **)
 {
-    EXCHANGE x = {0};
+    EXCHANGE x = {};
 
-    (void)state;
     assert_int_equal(setenv("http_proxy", "http://svc:a@b@127.0.0.1:1", 1), 0);
     assert_int_equal(setenv("no_proxy", "127.0.0.1", 1), 0);
     assert_int_equal(ask(&(struct once){.path = "/ok"}, &x), 0);
@@ -1473,11 +1441,10 @@ http_password_of_a_proxy_goes_to_no_server(void **state)
 }
 
 static void
-http_certificate_in_ca_file_trusted(void **state)
+http_certificate_in_ca_file_trusted(void **)
 {
-    EXCHANGE x = {0};
+    EXCHANGE x = {};
 
-    (void)state;
     assert_int_equal(
         ask(&(struct once){.base = tls, .path = "/ok", .options = {.ca_file = ca_path}}, &x), 0);
     assert_int_equal(x.error.code, 0);
@@ -1503,14 +1470,14 @@ static int
 ask_with_system_trust(const struct system_trust *trust, unsigned long hash)
 {
     char path[128];
-    EXCHANGE x = {0};
+    EXCHANGE x = {};
 
-    if (!harness_private_mnt() || mount("/mnt", "/etc", "none", MS_BIND, NULL) < 0) {
+    if (!harness_private_mnt() || mount("/mnt", "/etc", "none", MS_BIND, nullptr) < 0) {
         return ISOLATED_SKIP;
     }
     (void)snprintf(path, sizeof(path), "%s/%08lx.%s", trust->directory, hash,
                    trust->hashed ? "0" : "pem");
-    for (char *slash = strchr(path + 1, '/'); slash != NULL; slash = strchr(slash + 1, '/')) {
+    for (char *slash = strchr(path + 1, '/'); slash != nullptr; slash = strchr(slash + 1, '/')) {
         *slash = '\0';
         (void)mkdir(path, 0755);
         *slash = '/';
@@ -1525,23 +1492,22 @@ ask_with_system_trust(const struct system_trust *trust, unsigned long hash)
 
 /* There is no CA bundle here, so a request can succeed only by the directory. */
 static void
-http_hashed_directory_of_each_system_trusted(void **state)
+http_hashed_directory_of_each_system_trusted(void **)
 {
     static const char rhel[] = "/etc/pki/ca-trust/extracted/pem/directory-hash";
     const struct system_trust cases[] = {
-        {rhel, NULL, true, ERR_NONE},
-        {"/etc/ssl/certs", NULL, true, ERR_NONE},
-        {rhel, NULL, false, ERR_TLS},
+        {rhel, nullptr, true, ERR_NONE},
+        {"/etc/ssl/certs", nullptr, true, ERR_NONE},
+        {rhel, nullptr, false, ERR_TLS},
         {rhel, wrong_ca_path, true, ERR_TLS},
         {"/etc/ssl/certs", wrong_ca_path, true, ERR_TLS},
     };
     FILE *file = fopen(ca_path, "re");
-    X509 *cert = NULL;
+    X509 *cert = nullptr;
     unsigned long hash = 0;
 
-    (void)state;
     assert_non_null(file);
-    cert = PEM_read_X509(file, NULL, NULL, NULL);
+    cert = PEM_read_X509(file, nullptr, nullptr, nullptr);
     assert_non_null(cert);
     hash = X509_subject_name_hash(cert);
     X509_free(cert);
@@ -1559,11 +1525,10 @@ http_hashed_directory_of_each_system_trusted(void **state)
 }
 
 static void
-http_missing_ca_file_is_tls_error(void **state)
+http_missing_ca_file_is_tls_error(void **)
 {
-    EXCHANGE x = {0};
+    EXCHANGE x = {};
 
-    (void)state;
     assert_int_equal(ask(&(struct once){.base = tls,
                                         .path = "/ok",
                                         .options = {.ca_file = "/nonexistent/ca.pem"}},
@@ -1573,7 +1538,7 @@ http_missing_ca_file_is_tls_error(void **state)
 }
 
 static void
-http_unusable_ca_file_is_named(void **state)
+http_unusable_ca_file_is_named(void **)
 {
     static const struct {
         off_t size; /* -1: there is no file */
@@ -1585,9 +1550,8 @@ http_unusable_ca_file_is_named(void **state)
     char path[] = P_tmpdir "/ocf-aws-ca-XXXXXX";
     OCF_CLOSE int fd = mkstemp(path);
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        EXCHANGE x = {0};
+        EXCHANGE x = {};
 
         assert_int_equal(cases[i].size < 0 ? unlink(path) : ftruncate(fd, cases[i].size), 0);
         assert_int_equal(
@@ -1600,15 +1564,14 @@ http_unusable_ca_file_is_named(void **state)
 }
 
 static void
-http_ca_file_that_is_no_file_refused_at_once(void **state)
+http_ca_file_that_is_no_file_refused_at_once(void **)
 {
     static const char *const others[] = {"/dev/zero", "/"};
     char dir[] = P_tmpdir "/ocf-aws-fifo-XXXXXX";
     char fifo[64];
-    struct http_transport transport = {0};
-    struct err e = {0};
+    struct http_transport transport = {};
+    struct err e = {};
 
-    (void)state;
     assert_non_null(mkdtemp(dir));
     (void)snprintf(fifo, sizeof(fifo), "%s/f", dir);
     assert_int_equal(mkfifo(fifo, 0600), 0);
@@ -1625,7 +1588,7 @@ http_ca_file_that_is_no_file_refused_at_once(void **state)
 }
 
 static void
-http_url_parse_good_urls(void **state)
+http_url_parse_good_urls(void **)
 {
     static const struct {
         const char *url;
@@ -1644,10 +1607,9 @@ http_url_parse_good_urls(void **state)
         {"http://[fd00:ec2::254]:81", "[fd00:ec2::254]:81", "", "http"},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct http_url u;
-        struct err e = {0};
+        struct err e = {};
 
         print_message("  %s\n", cases[i].url);
         assert_int_equal(http_url_parse(cases[i].url, &u, &e), 0);
@@ -1658,7 +1620,7 @@ http_url_parse_good_urls(void **state)
 }
 
 static void
-http_url_parse_bad_urls_refused_untouched(void **state)
+http_url_parse_bad_urls_refused_untouched(void **)
 {
     static const char *const urls[] = {
         "",
@@ -1684,10 +1646,9 @@ http_url_parse_bad_urls_refused_untouched(void **state)
     };
     char oversized[HTTP_HOST_MAX + 20] = "https://";
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(urls); i++) {
         struct http_url u = {.host = "before"};
-        struct err e = {0};
+        struct err e = {};
 
         print_message("  %s\n", urls[i]);
         assert_int_equal(http_url_parse(urls[i], &u, &e), -ERR_PARAM);
@@ -1695,14 +1656,13 @@ http_url_parse_bad_urls_refused_untouched(void **state)
         assert_non_null(strstr(e.text, "is not a base URL"));
     }
     memset(oversized + 8, 'h', sizeof(oversized) - 9);
-    assert_int_equal(http_url_parse(oversized, &(struct http_url){0}, NULL), -ERR_PARAM);
+    assert_int_equal(http_url_parse(oversized, &(struct http_url){}, nullptr), -ERR_PARAM);
 }
 
 static void
-http_close_of_an_unopened_transport_is_fine(void **state)
+http_close_of_an_unopened_transport_is_fine(void **)
 {
-    (void)state;
-    http_close(&(struct http_transport){0});
+    http_close(&(struct http_transport){});
 }
 
 #define SERVER_TEST(test) cmocka_unit_test_setup(test, forget)

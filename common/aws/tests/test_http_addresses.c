@@ -19,10 +19,10 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 
-#define PORT         8080
-#define ISOLATED_NOT 77
-#define ADDRESSES    4
-#define WARM_HOST    "warm.test"
+constexpr int PORT = 8080;
+constexpr int ISOLATED_NOT = 77;
+constexpr int ADDRESSES = 4;
+#define WARM_HOST "warm.test"
 
 enum life {
     NONE = 0, /* no such address */
@@ -65,7 +65,7 @@ static unsigned n_idle;
 int
 poll(struct pollfd *fds, nfds_t n, int timeout_ms)
 {
-    int (*real)(struct pollfd *, nfds_t, int) = NULL;
+    int (*real)(struct pollfd *, nfds_t, int) = nullptr;
 
     *(void **)&real = dlsym(RTLD_NEXT, "poll");
     n_idle += n <= 1 && timeout_ms > 0; /* libcurl always has a descriptor to be woken by */
@@ -75,7 +75,7 @@ poll(struct pollfd *fds, nfds_t n, int timeout_ms)
 int
 connect(int fd, const struct sockaddr *address, socklen_t len)
 {
-    int (*real)(int, const struct sockaddr *, socklen_t) = NULL;
+    int (*real)(int, const struct sockaddr *, socklen_t) = nullptr;
     int domain = 0;
     socklen_t domain_len = sizeof(domain);
 
@@ -94,7 +94,7 @@ replace_file(const char *path, const char *text)
     char with[] = "/tmp/test_addresses-XXXXXX";
     int fd = mkstemp(with);
     bool replaced = fd >= 0 && write(fd, text, strlen(text)) == (ssize_t)strlen(text) &&
-                    fchmod(fd, 0644) == 0 && mount(with, path, "none", MS_BIND, NULL) == 0;
+                    fchmod(fd, 0644) == 0 && mount(with, path, "none", MS_BIND, nullptr) == 0;
 
     if (fd >= 0) {
         (void)close(fd);
@@ -122,7 +122,7 @@ static void
 serve(int listener, enum life life)
 {
     for (;;) {
-        int fd = accept4(listener, NULL, NULL, SOCK_CLOEXEC);
+        int fd = accept4(listener, nullptr, nullptr, SOCK_CLOEXEC);
         char request[4096];
 
         if (life == GOOD) {
@@ -141,7 +141,7 @@ fill_queue(const struct sockaddr_storage *address, socklen_t len)
 
         (void)connect(fd, (const struct sockaddr *)address, len);
     }
-    (void)poll(NULL, 0, 20);
+    (void)poll(nullptr, 0, 20);
 }
 
 static bool
@@ -182,7 +182,7 @@ isolate(const struct wish *w)
     int fd = -1;
 
     if (!harness_unshare(CLONE_NEWNET | CLONE_NEWNS) ||
-        mount("none", "/", "none", MS_REC | MS_PRIVATE, NULL) < 0) {
+        mount("none", "/", "none", MS_REC | MS_PRIVATE, nullptr) < 0) {
         return false;
     }
     fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
@@ -206,7 +206,7 @@ isolate(const struct wish *w)
         fd = socket(address.ss_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
         /* A new IPv6 address can be used after a moment. */
         for (int n = 0; n < 500 && bind(fd, (struct sockaddr *)&address, len) < 0; n++) {
-            (void)poll(NULL, 0, 10);
+            (void)poll(nullptr, 0, 10);
         }
         assert_int_equal(listen(fd, w->lives[i] == DEAD ? 0 : 64), 0);
         if (w->lives[i] == DEAD) {
@@ -235,7 +235,7 @@ ask(const struct wish *w, const struct http_transport *transport, const char *ur
 
     do {
         assert_int_equal(
-            transport->send(transport->arg, all, 1, deadline_in(&clock_system, NULL, 60000, -1)),
+            transport->send(transport->arg, all, 1, deadline_in(&clock_system, nullptr, 60000, -1)),
             0);
         attempts++;
         print_message("    %s\n", x.error.code == 0 ? "answer" : x.error.text);
@@ -256,7 +256,7 @@ warm_up(void)
     static const struct wish patient = {.attempt_ms = 30000};
     struct http_transport transport;
 
-    assert_int_equal(http_open(&(struct http_options){0}, &transport, NULL), 0);
+    assert_int_equal(http_open(&(struct http_options){}, &transport, nullptr), 0);
     assert_int_equal(ask(&patient, &transport, "http://" WARM_HOST ":8080/"), 1);
     http_close(&transport);
 }
@@ -265,7 +265,7 @@ warm_up(void)
 static int
 ask_three_times(const struct wish *w)
 {
-    const struct http_options options = {.proxy = w->proxy ? "http://aws.test:8080" : NULL};
+    const struct http_options options = {.proxy = w->proxy ? "http://aws.test:8080" : nullptr};
     const char *url = w->proxy ? "http://ec2.invalid/" : "http://aws.test:8080/";
     struct http_transport transport;
 
@@ -274,7 +274,7 @@ ask_three_times(const struct wish *w)
     }
     warm_up();
     memset(n_connects, 0, sizeof(n_connects));
-    assert_int_equal(http_open(&options, &transport, NULL), 0);
+    assert_int_equal(http_open(&options, &transport, nullptr), 0);
     assert_int_equal(ask(w, &transport, url), w->attempts);
     n_idle = 0;
     for (int i = 0; i < 2 && w->attempts > 0; i++) {
@@ -292,7 +292,7 @@ ask_three_times(const struct wish *w)
 }
 
 static void
-http_dead_address_costs_a_second(void **state)
+http_dead_address_costs_a_second(void **)
 {
     static const struct wish wishes[] = {
         {.name = "both good", .lives = {GOOD, GOOD}, .attempts = 1, .connects = {3, 0}},
@@ -324,7 +324,6 @@ http_dead_address_costs_a_second(void **state)
         {.name = "all dead", .lives = {DEAD, DEAD}, .attempt_ms = 900, .connects = {4, 4}},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(wishes); i++) {
         pid_t child = -1;
         int status = 0;
@@ -351,5 +350,5 @@ main(void)
         cmocka_unit_test(http_dead_address_costs_a_second),
     };
 
-    return cmocka_run_group_tests_name("http_addresses", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("http_addresses", tests, nullptr, nullptr);
 }

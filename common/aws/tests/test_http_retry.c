@@ -5,9 +5,9 @@
 
 #include <sys/random.h>
 
-#define JOBS_MAX 8
-#define HALF     0x80000000U
-#define SILENT   .takes_ms = UINT64_MAX
+constexpr int JOBS_MAX = 8;
+constexpr unsigned HALF = 0x80000000U;
+#define SILENT .takes_ms = UINT64_MAX
 
 /* Instead of libc's: each pause is this part of its bound. */
 static uint32_t random_bits;
@@ -53,13 +53,12 @@ prepare(void *arg, struct http_job *job)
 }
 
 static int
-classify(void *arg, struct http_job *job)
+classify(void *, struct http_job *job)
 {
     static const enum err_code codes[] = {
         [401] = ERR_CREDENTIALS, [403] = ERR_DENIED, [429] = ERR_THROTTLED, [500] = ERR_SERVICE};
     long status = job->x.answer.status;
 
-    (void)arg;
     if (job->error.code < 0 || status == 200) {
         return job->error.code;
     }
@@ -197,7 +196,7 @@ http_retry_only_throttled_and_transient_errors_are_repeated_unchanged(void **sta
     for (int code = 1; code < ERR_CODE_END; code++) {
         enum err_class class = err_class(-code);
         bool repeated = class == ERR_CLASS_THROTTLED || class == ERR_CLASS_TRANSIENT;
-        struct caller c = {0};
+        struct caller c = {};
 
         if (class != ERR_CLASS_AUTH) {
             fake_script(f, (const struct fake_rule[]){{.error = code}, {.status = 200}},
@@ -247,7 +246,7 @@ static void
 http_retry_cancelled_in_a_pause_tells_which_were_open(void **state)
 {
     struct fake *f = *state;
-    struct caller c = {0};
+    struct caller c = {};
 
     f->cancel_sleep = 1;
     FAKE_SCRIPT(f, {.url = "/0", .status = 200}, {.url = "/1", .status = 403},
@@ -267,7 +266,7 @@ http_retry_transport_gives_up_or_no_time_fails_all(void **state)
 
     FAKE_SCRIPT(f, {.given_up = -ERR_CANCELLED}, {.given_up = -ERR_SYSTEM});
     for (size_t i = 0; i < ARRAY_LEN(codes); i++) {
-        struct caller c = {0};
+        struct caller c = {};
 
         assert_int_equal(run(f, &c, 2, codes[i] == -ERR_DEADLINE ? 0 : 30000), codes[i]);
         assert_int_equal(c.jobs[0].error.code, codes[i]);
@@ -330,11 +329,10 @@ http_retry_without_a_request_sends_nothing(void **state)
 }
 
 static void
-http_job_header_is_kept_in_a_wiping_buffer(void **state)
+http_job_header_is_kept_in_a_wiping_buffer(void **)
 {
-    OCF_HTTP_JOB struct http_job job = {0};
+    OCF_HTTP_JOB struct http_job job = {};
 
-    (void)state;
     http_job_add_header(&job, "Authorization", "a b");
     assert_int_equal(job.x.request.n_headers, 1);
     assert_string_equal(job.x.request.headers[0], "Authorization: a b");
@@ -359,5 +357,5 @@ main(void)
         FAKE_TEST(http_job_header_is_kept_in_a_wiping_buffer),
     };
 
-    return cmocka_run_group_tests_name("http_retry", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("http_retry", tests, nullptr, nullptr);
 }

@@ -8,9 +8,7 @@
 #define SECOND "AQAEAsecond=="
 
 #define GIVES_TOKEN(token)                                                                         \
-    {                                                                                              \
-        .method = "PUT", .url = BASE "/latest/api/token", .status = 200, .answer = (token)         \
-    }
+    {.method = "PUT", .url = BASE "/latest/api/token", .status = 200, .answer = (token)}
 
 /* A client, and what get() has found last. */
 struct client {
@@ -45,7 +43,7 @@ get(struct client *c, const char *path)
     OCF_BUF struct buf b = BUF_INIT(sizeof(c->value) - 1);
     int rc = 0;
 
-    c->e = (struct err){0};
+    c->e = (struct err){};
     rc = imds_get_one(&c->imds, path, fake_deadline(c->f, 10000), &b, &c->e);
     assert_int_equal(c->e.code, rc);
     (void)snprintf(c->value, sizeof(c->value), "%s", buf_str(&b));
@@ -375,22 +373,21 @@ imds_get_damaged_cached_token_replaced(void **state)
 
 /* As botocore's utils.IMDSFetcher chooses it. */
 static void
-imds_url_by_environment(void **state)
+imds_url_by_environment(void **)
 {
     static const struct {
         const char *endpoint;
         const char *mode;
         const char *url;
     } cases[] = {
-        {NULL, NULL, "http://169.254.169.254"},
+        {nullptr, nullptr, "http://169.254.169.254"},
         {"", "", "http://169.254.169.254"},
-        {NULL, "IPv4", "http://169.254.169.254"},
-        {NULL, "ipv6", "http://[fd00:ec2::254]"},
-        {NULL, "IPv6", "http://[fd00:ec2::254]"},
+        {nullptr, "IPv4", "http://169.254.169.254"},
+        {nullptr, "ipv6", "http://[fd00:ec2::254]"},
+        {nullptr, "IPv6", "http://[fd00:ec2::254]"},
         {"http://192.0.2.1:80", "IPv6", "http://192.0.2.1:80"},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         fake_env("AWS_EC2_METADATA_SERVICE_ENDPOINT", cases[i].endpoint);
         fake_env("AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE", cases[i].mode);
@@ -424,5 +421,5 @@ main(void)
         FAKE_TEST(imds_url_by_environment),
     };
 
-    return cmocka_run_group_tests_name("imds", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("imds", tests, nullptr, nullptr);
 }

@@ -42,7 +42,7 @@ region(struct node *n)
     OCF_BUF struct buf b = BUF_INIT(sizeof(n->region) - 1);
     int rc = 0;
 
-    n->e = (struct err){0};
+    n->e = (struct err){};
     rc = instance_region(&n->instance, fake_deadline(n->f, 10000), &b, &n->e);
     assert_int_equal(n->e.code, rc);
     (void)snprintf(n->region, sizeof(n->region), "%s", buf_str(&b));
@@ -188,7 +188,7 @@ nic(struct node *n, const char *interface)
     int rc = 0;
 
     n->nic = (struct instance_nic){.eni_id = "before"};
-    n->e = (struct err){0};
+    n->e = (struct err){};
     rc = instance_nic(&n->instance, interface, fake_deadline(n->f, 10000), &n->nic, &n->e);
     assert_int_equal(n->e.code, rc);
     assert_int_equal(strcmp(n->nic.eni_id, "before") == 0, rc < 0);
@@ -203,7 +203,7 @@ instance_nic_primary_by_its_mac(void **state)
     NODE *second = new_node(f);
 
     FAKE_SCRIPT(f, IMDS_GIVES_TOKEN, IMDS_GIVES("/latest/meta-data/mac", FAKE_MAC), IMDS_GIVES_IDS);
-    assert_int_equal(nic(first, NULL), 0);
+    assert_int_equal(nic(first, nullptr), 0);
     assert_string_equal(first->nic.link.name, "lo");
     assert_string_equal(first->nic.link.mac, FAKE_MAC);
     assert_string_equal(first->nic.eni_id, FAKE_ENI);
@@ -212,7 +212,7 @@ instance_nic_primary_by_its_mac(void **state)
     /* The three ids are asked for together. */
     assert_int_equal(f->requests[2].batch, f->requests[4].batch);
     /* A warm node asks nothing. */
-    assert_int_equal(nic(second, NULL), 0);
+    assert_int_equal(nic(second, nullptr), 0);
     assert_string_equal(second->nic.eni_id, FAKE_ENI);
     assert_string_equal(second->nic.link.name, "lo");
     assert_int_equal(f->n_requests, 5);
@@ -249,7 +249,7 @@ instance_nic_primary_without_link_is_no_parameter(void **state)
     NODE *n = new_node(f);
 
     FAKE_SCRIPT(f, IMDS_GIVES_TOKEN, IMDS_GIVES("/latest/meta-data/mac", "02:00:00:00:fe:ed"));
-    assert_int_equal(nic(n, NULL), -ERR_NO_LINK);
+    assert_int_equal(nic(n, nullptr), -ERR_NO_LINK);
     assert_non_null(strstr(n->e.text, "02:00:00:00:fe:ed"));
 }
 
@@ -372,7 +372,7 @@ instance_nic_primary_that_imds_lacks_is_not_not_found(void **state)
     NODE *n = new_node(f);
 
     FAKE_SCRIPT(f, IMDS_GIVES_TOKEN, IMDS_LACKS("/latest/meta-data/mac"));
-    assert_int_equal(nic(n, NULL), -ERR_MALFORMED);
+    assert_int_equal(nic(n, nullptr), -ERR_MALFORMED);
 }
 
 static void
@@ -393,12 +393,11 @@ instance_instance_id_asked_once_per_boot(void **state)
 }
 
 static void
-instance_check_interface_by_name(void **state)
+instance_check_interface_by_name(void **)
 {
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
-    assert_int_equal(instance_check_interface(NULL, &e), 0);
+    assert_int_equal(instance_check_interface(nullptr, &e), 0);
     assert_int_equal(instance_check_interface(FAKE_LINK, &e), 0);
     assert_int_equal(e.code, 0);
     assert_int_equal(instance_check_interface("nope", &e), -ERR_PARAM_LOCAL);
@@ -417,7 +416,7 @@ instance_interface_that_the_host_cannot_look_for_is_no_parameter(void **state)
 {
     struct fake *f = *state;
     struct instance_nic found = {.eni_id = "before"};
-    struct err checked = {0};
+    struct err checked = {};
     struct rlimit old;
     struct rlimit none;
     int rc_checked = 0;
@@ -448,7 +447,7 @@ addresses(struct node *n, const char *const *leaves, size_t n_leaves)
     int rc = 0;
 
     n->addresses = (struct addr_list){.n = 7};
-    n->e = (struct err){0};
+    n->e = (struct err){};
     rc = instance_nic_addresses(&n->instance, &nic, leaves, n_leaves, fake_deadline(n->f, 10000),
                                 &n->addresses, &n->e);
     assert_int_equal(n->e.code, rc);
@@ -462,7 +461,7 @@ assert_addresses(const struct addr_list *found, const char *const wanted[4])
     size_t n = 0;
     char text[ADDR_TEXT_MAX];
 
-    for (; n < 4 && wanted[n] != NULL; n++) {
+    for (; n < 4 && wanted[n] != nullptr; n++) {
         assert_true(n < found->n);
         assert_string_equal(addr_text(&found->items[n], text), wanted[n]);
     }
@@ -482,8 +481,8 @@ instance_nic_addresses_words_of_a_leaf(void **state)
         {"10.0.1.10\r\n10.0.1.11\r\n", {"10.0.1.10", "10.0.1.11"}},
         {"10.0.1.10 10.0.1.11", {"10.0.1.10", "10.0.1.11"}},
         {"2001:0DB8::0001\n2001:db8::2", {"2001:db8::1", "2001:db8::2"}},
-        {"", {NULL}},
-        {NULL, {NULL}},
+        {"", {nullptr}},
+        {nullptr, {nullptr}},
     };
     static const char *const leaf[] = {"local-ipv4s"};
     struct fake *f = *state;
@@ -492,7 +491,7 @@ instance_nic_addresses_words_of_a_leaf(void **state)
     FAKE_SCRIPT(f, IMDS_GIVES_TOKEN);
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         FAKE_SCRIPT(f, {.url = FAKE_IMDS FAKE_MACS "local-ipv4s",
-                        .status = cases[i].answer == NULL ? 404 : 200,
+                        .status = cases[i].answer == nullptr ? 404 : 200,
                         .answer = cases[i].answer});
         assert_int_equal(addresses(n, leaf, 1), 0);
         assert_addresses(&n->addresses, cases[i].wanted);
@@ -604,7 +603,7 @@ instance_primary_ip_is_the_first_and_asked_once(void **state)
 {
     const struct instance_nic lo = {.link = {.name = "lo", .mac = FAKE_MAC}, .eni_id = FAKE_ENI};
     struct fake *f = *state;
-    struct addr found = {0};
+    struct addr found = {};
     char text[ADDR_TEXT_MAX];
     NODE *n = new_node(f);
 
@@ -615,7 +614,7 @@ instance_primary_ip_is_the_first_and_asked_once(void **state)
     assert_int_equal(found.family, 0);
     FAKE_SCRIPT(f, IMDS_GIVES(FAKE_MACS "local-ipv4s", "10.0.2.50\n10.0.2.5"));
     for (int i = 0; i < 2; i++) {
-        found = (struct addr){0};
+        found = (struct addr){};
         assert_int_equal(
             instance_primary_ip(&n->instance, &lo, fake_deadline(f, 10000), &found, &n->e), 0);
         assert_string_equal(addr_text(&found, text), "10.0.2.50");
@@ -657,5 +656,5 @@ main(void)
         FAKE_TEST(instance_nic_addresses_one_lost_hands_on_its_error),
     };
 
-    return cmocka_run_group_tests_name("instance", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("instance", tests, nullptr, nullptr);
 }

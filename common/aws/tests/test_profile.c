@@ -10,8 +10,8 @@
 static struct profile_files
 read_text(struct fake *f, const char *text)
 {
-    struct profile_files files = {0};
-    struct err e = {0};
+    struct profile_files files = {};
+    struct err e = {};
 
     if (profile_files_read(fake_file(f, "credentials", text), &files, &e) < 0) {
         fail_msg("%s", e.text);
@@ -26,7 +26,7 @@ assert_value(struct fake *f, const char *text, const char *profile, const char *
     FILES files = read_text(f, text);
     const char *found = profile_value(&files, profile, key);
 
-    assert_string_equal(found == NULL ? "(none)" : found, value == NULL ? "(none)" : value);
+    assert_string_equal(found == nullptr ? "(none)" : found, value == nullptr ? "(none)" : value);
 }
 
 static void
@@ -53,25 +53,25 @@ profile_value_table_of_files(void **state)
         {"profile word, more spaces", "[profile   a ]\nk=v\n", "a", "k", "v"},
         {"profile word, tab", "[profile\ta]\nk=v\n", "a", "k", "v"},
         {"profile called profile", "[profile]\nk=v\n", "profile", "k", "v"},
-        {"profile word glued on", "[profilea]\nk=v\n", "a", "k", NULL},
-        {"other section", "[b]\nk=v\n[a]\nl=w\n", "a", "k", NULL},
-        {"longer name", "[ab]\nk=v\n", "a", "k", NULL},
-        {"sso-session is no profile", "[sso-session a]\nk=v\n", "a", "k", NULL},
-        {"key before any section", "k=v\n[a]\n", "a", "k", NULL},
+        {"profile word glued on", "[profilea]\nk=v\n", "a", "k", nullptr},
+        {"other section", "[b]\nk=v\n[a]\nl=w\n", "a", "k", nullptr},
+        {"longer name", "[ab]\nk=v\n", "a", "k", nullptr},
+        {"sso-session is no profile", "[sso-session a]\nk=v\n", "a", "k", nullptr},
+        {"key before any section", "k=v\n[a]\n", "a", "k", nullptr},
         {"key of another case", "[a]\nAWS_K=v\n", "a", "aws_k", "v"},
-        {"profile of another case", "[A]\nk=v\n", "a", "k", NULL},
-        {"longer key", "[a]\nkk=v\n", "a", "k", NULL},
-        {"key without value", "[a]\nk=\nl=w\n", "a", "k", NULL},
-        {"key without equals sign", "[a]\nk\nl=w\n", "a", "k", NULL},
+        {"profile of another case", "[A]\nk=v\n", "a", "k", nullptr},
+        {"longer key", "[a]\nkk=v\n", "a", "k", nullptr},
+        {"key without value", "[a]\nk=\nl=w\n", "a", "k", nullptr},
+        {"key without equals sign", "[a]\nk\nl=w\n", "a", "k", nullptr},
         {"line of an equals sign", "[a]\n=\n=v\nk=w\n", "a", "k", "w"},
         {"nested section is skipped", "[a]\ns3 =\n  k = nested\nk=v\n", "a", "k", "v"},
         {"nested section in an indented profile", "[a]\n s3=\n  k=nested\n k=v\n", "a", "k", "v"},
         {"value on two lines", "[a]\nk=v\n  w\nl=1\n", "a", "k", "v"},
-        {"nested section only", "[a]\ns3 =\n\tk = nested\n", "a", "k", NULL},
+        {"nested section only", "[a]\ns3 =\n\tk = nested\n", "a", "k", nullptr},
         {"section in two parts", "[a]\nl=w\n[b]\nk=no\n[a]\nk=v\n", "a", "k", "v"},
         {"last of two keys", "[a]\nk=v\nK=w\n", "a", "k", "w"},
         {"last of two profiles", "[a]\nk=v\nl=1\n[b]\nk=no\n[a]\nk=w\n", "a", "k", "w"},
-        {"last of two is empty", "[a]\nk=v\nk=\n", "a", "k", NULL},
+        {"last of two is empty", "[a]\nk=v\nk=\n", "a", "k", nullptr},
         {"[profile a] before [a]", "[profile a]\nk=v\n[a]\nk=w\n", "a", "k", "v"},
         {"[profile a] after [a]", "[a]\nk=w\n[profile a]\nk=v\n", "a", "k", "v"},
         {"colon", "[a]\nk: v\n", "a", "k", "v"},
@@ -79,7 +79,7 @@ profile_value_table_of_files(void **state)
         {"equals sign behind a colon", "[a]\nk: v=\n", "a", "k", "v="},
         {"comment behind a value", "[a]\nk = v # of mine = w\n", "a", "k", "v"},
         {"comment behind a tab", "[a]\nk=v\t; w\n", "a", "k", "v"},
-        {"comment in place of a value", "[a]\nk= # v\n", "a", "k", NULL},
+        {"comment in place of a value", "[a]\nk= # v\n", "a", "k", nullptr},
         {"indented keys", "[a]\n  j = u\n  k = v\n", "a", "k", "v"},
         {"key indented below another", "[a]\nj=u\n  k = v\n", "a", "k", "v"},
         {"indented comment", "[a]\n  # k=1\n  k=v\n", "a", "k", "v"},
@@ -89,11 +89,11 @@ profile_value_table_of_files(void **state)
         {"byte-order mark", "\xef\xbb\xbf[a]\nk=v\n", "a", "k", "v"},
         {"byte-order mark and CRLF", "\xef\xbb\xbf[a]\r\nk=v\r\n", "a", "k", "v"},
         {"blanks beyond ASCII", "[a]\n\u3000k\u00a0=\u3000v\u00a0\u3000\n", "a", "k", "v"},
-        {"services is no profile", "[services a]\nk=v\n", "a", "k", NULL},
-        {"head never closed", "[a\nk=v\n", "a", "k", NULL},
+        {"services is no profile", "[services a]\nk=v\n", "a", "k", nullptr},
+        {"head never closed", "[a\nk=v\n", "a", "k", nullptr},
         {"lone bracket", "[\nk=v\n[a]\nk=w\n", "a", "k", "w"},
         {"empty head", "[]\nk=v\n", "", "k", "v"},
-        {"empty file", "", "a", "k", NULL},
+        {"empty file", "", "a", "k", nullptr},
         {"blank lines", "\n\r\n \n[a]\n\n \nk=v\n", "a", "k", "v"},
     };
     struct fake *f = *state;
@@ -119,8 +119,8 @@ profile_damage_is_told_by_file_and_line(void **state)
         {"[a]\r\nk=v\r\naws_secret_access_key hidden\r\n[b\r\n", " line 3 has no \"=\""},
         {"[a]\n  hidden\n", " line 2 has no \"=\""},
         {"\xef\xbb\xbfk=hidden\n[a]\n", " line 1 has a setting before the first [section]"},
-        {"[a]\ns3 =\n  addressing_style\nk=v\n  more\n[b]\n", NULL},
-        {"", NULL},
+        {"[a]\ns3 =\n  addressing_style\nk=v\n  more\n[b]\n", nullptr},
+        {"", nullptr},
     };
     struct fake *f = *state;
 
@@ -128,12 +128,12 @@ profile_damage_is_told_by_file_and_line(void **state)
         FILES files = read_text(f, cases[i].text);
         char expected[256] = "";
 
-        if (cases[i].told != NULL) {
+        if (cases[i].told != nullptr) {
             (void)snprintf(expected, sizeof(expected), "%s%s", f->paths[f->n_paths - 1],
                            cases[i].told);
         }
         assert_string_equal(files.damage.text, expected);
-        assert_int_equal(files.damage.code, cases[i].told == NULL ? 0 : -ERR_PROFILE);
+        assert_int_equal(files.damage.code, cases[i].told == nullptr ? 0 : -ERR_PROFILE);
     }
 }
 
@@ -152,11 +152,11 @@ static void
 profile_value_credentials_file_wins_over_config(void **state)
 {
     struct fake *f = *state;
-    FILES files = {0};
+    FILES files = {};
 
     fake_env("AWS_SHARED_CREDENTIALS_FILE", fake_file(f, "c", "[a]\nk=credentials\nempty=\n"));
     fake_env("AWS_CONFIG_FILE", fake_file(f, "d", "[profile a]\nk=config\nl=config\nempty=full\n"));
-    assert_int_equal(profile_files_read(NULL, &files, NULL), 0);
+    assert_int_equal(profile_files_read(nullptr, &files, nullptr), 0);
     assert_string_equal(profile_value(&files, "a", "k"), "credentials");
     assert_string_equal(profile_value(&files, "a", "l"), "config");
     assert_string_equal(profile_value(&files, "a", "empty"), "full");
@@ -168,24 +168,23 @@ static void
 profile_files_read_standard_places_under_home(void **state)
 {
     struct fake *f = *state;
-    FILES files = {0};
+    FILES files = {};
 
     assert_int_equal(mkdir(fake_path(f, ".aws"), 0700), 0);
     (void)fake_file(f, ".aws/credentials", "[a]\n");
     (void)fake_file(f, ".aws/config", "[profile b]\n");
-    assert_int_equal(profile_files_read(NULL, &files, NULL), 0);
+    assert_int_equal(profile_files_read(nullptr, &files, nullptr), 0);
     assert_true(profile_exists(&files, "a"));
     assert_true(profile_exists(&files, "b"));
 }
 
 static void
-profile_files_read_missing_standard_files_are_empty(void **state)
+profile_files_read_missing_standard_files_are_empty(void **)
 {
-    FILES files = {0};
+    FILES files = {};
 
-    (void)state;
     fake_env("AWS_CONFIG_FILE", "");
-    assert_int_equal(profile_files_read(NULL, &files, NULL), 0);
+    assert_int_equal(profile_files_read(nullptr, &files, nullptr), 0);
     assert_int_equal(files.credentials.text.len + files.config.text.len, 0);
     assert_false(profile_exists(&files, "default"));
 }
@@ -194,15 +193,15 @@ static void
 profile_files_read_named_file_missing_refused(void **state)
 {
     struct fake *f = *state;
-    FILES files = {0};
-    struct err e = {0};
+    FILES files = {};
+    struct err e = {};
     const char *path = fake_path(f, "nothing");
 
     assert_int_equal(profile_files_read(path, &files, &e), -ERR_PROFILE);
     assert_non_null(strstr(e.text, path));
     assert_non_null(strstr(e.text, strerror(ENOENT)));
     fake_env("AWS_CONFIG_FILE", path);
-    assert_int_equal(profile_files_read(NULL, &files, &e), -ERR_PROFILE);
+    assert_int_equal(profile_files_read(nullptr, &files, &e), -ERR_PROFILE);
     assert_non_null(strstr(e.text, path));
 }
 
@@ -212,7 +211,7 @@ profile_read_file_not_regular_refused_without_waiting(void **state)
     struct fake *f = *state;
     OCF_BUF struct buf b = BUF_INIT(64);
     const char *fifo = fake_path(f, "fifo");
-    struct err e = {0};
+    struct err e = {};
 
     assert_int_equal(mkfifo(fifo, 0600), 0);
     assert_int_equal(profile_read_file(fifo, &b, &e), -ERR_PROFILE);
@@ -229,7 +228,7 @@ profile_read_file_writable_by_anybody_refused(void **state)
     struct fake *f = *state;
     OCF_BUF struct buf b = BUF_INIT(64);
     const char *path = fake_file(f, "open", "12345");
-    struct err e = {0};
+    struct err e = {};
 
     assert_int_equal(chmod(path, 0602), 0);
     assert_int_equal(profile_read_file(path, &b, &e), -ERR_PROFILE);
@@ -247,7 +246,7 @@ profile_read_file_oversized_refused(void **state)
     OCF_BUF struct buf fits = BUF_INIT(5);
     OCF_BUF struct buf small = BUF_INIT(4);
     const char *path = fake_file(f, "five", "12345");
-    struct err e = {0};
+    struct err e = {};
 
     assert_int_equal(profile_read_file(path, &fits, &e), 0);
     assert_string_equal(buf_str(&fits), "12345");
@@ -263,7 +262,7 @@ profile_read_file_with_a_nul_refused(void **state)
     OCF_BUF struct buf b = BUF_INIT(64);
     const char *path = fake_file(f, "token", "");
     OCF_CLOSE int fd = open(path, O_WRONLY | O_CLOEXEC);
-    struct err e = {0};
+    struct err e = {};
 
     assert_int_equal(write(fd, "to\0ken", 6), 6);
     assert_int_equal(profile_read_file(path, &b, &e), -ERR_PROFILE);
@@ -275,8 +274,8 @@ static void
 assert_too_large(struct fake *f, const char *piece, size_t times)
 {
     OCF_BUF struct buf text = BUF_INIT(2 * PROFILE_FILE_MAX);
-    FILES files = {0};
-    struct err e = {0};
+    FILES files = {};
+    struct err e = {};
 
     for (size_t i = 0; i < times; i++) {
         buf_adds(&text, piece);
@@ -330,5 +329,5 @@ main(void)
         FAKE_TEST(profile_files_read_too_many_settings_refused),
     };
 
-    return cmocka_run_group_tests_name("profile", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("profile", tests, nullptr, nullptr);
 }

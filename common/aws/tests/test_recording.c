@@ -10,8 +10,8 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 
-#define ENOUGH_MS 60000
-#define DONE      "<R><return>true</return></R>"
+constexpr int ENOUGH_MS = 60000;
+#define DONE "<R><return>true</return></R>"
 
 static struct recorder recorder;
 
@@ -29,7 +29,7 @@ static void
 call(struct fake *f, const char *eni, const char *answer)
 {
     OCF_AWS_CALL struct aws_call c;
-    struct err e = {0};
+    struct err e = {};
 
     FAKE_SCRIPT(f, {.status = 200, .answer = answer, .date_s = FAKE_WALL_S, .request_id = "ab-1"});
     aws_call_init(&c, &ec2_service, "ReplaceRoute");
@@ -42,8 +42,8 @@ call(struct fake *f, const char *eni, const char *answer)
 static size_t
 read_files(struct fake *f, const char *pattern, struct buf *ret)
 {
-    glob_t found = {0};
-    size_t n = glob(fake_path(f, pattern), 0, NULL, &found) == 0 ? found.gl_pathc : 0;
+    glob_t found = {};
+    size_t n = glob(fake_path(f, pattern), 0, nullptr, &found) == 0 ? found.gl_pathc : 0;
 
     for (size_t i = 0; i < n; i++) {
         OCF_CLOSE int fd = open(found.gl_pathv[i], O_RDONLY | O_CLOEXEC);
@@ -116,8 +116,8 @@ recording_of_each_answered_attempt_has_no_credential(void **state)
                                   .session_name = "SECRET1",
                                   .external_id = "SECRET2",
                                   .web_identity_token = "SECRET.a.b"};
-    OCF_CLEANUP(aws_credentials_done) struct aws_credentials got = {0};
-    struct err e = {0};
+    OCF_CLEANUP(aws_credentials_done) struct aws_credentials got = {};
+    struct err e = {};
     TEXT(text);
 
     record_to(f, fake_path(f, "r"));
@@ -129,7 +129,7 @@ recording_of_each_answered_attempt_has_no_credential(void **state)
                            "<Expiration>2026-11-21T13:00:00Z</Expiration>"
                            "</Credentials></AssumeRoleWithWebIdentityResult></R>"});
     assert_int_equal(
-        sts_assume_role(&f->session, NULL, &role, &got, fake_deadline(f, ENOUGH_MS), &e), 0);
+        sts_assume_role(&f->session, nullptr, &role, &got, fake_deadline(f, ENOUGH_MS), &e), 0);
     assert_string_equal(buf_str(&got.secret_access_key), "SECRET6");
     assert_int_equal(read_files(f, "r/*", &text), 2);
     assert_non_null(strstr(buf_str(&text), "HTTP/1.1 502\n\n(not XML)\n"));
@@ -150,7 +150,7 @@ recording_leaves_out_a_large_body(void **state)
     }
     buf_adds(&answer, "</R>");
     record_to(f, fake_path(f, "r"));
-    call(f, NULL, buf_str(&answer));
+    call(f, nullptr, buf_str(&answer));
     assert_int_equal(read_files(f, "r/*", &text), 1);
     assert_non_null(strstr(buf_str(&text), "GMT\n\n(too large)\n"));
 }
@@ -162,7 +162,7 @@ recording_is_off_with_an_empty_parameter(void **state)
     TEXT(log);
 
     record_to(f, "");
-    call(f, NULL, DONE);
+    call(f, nullptr, DONE);
     assert_int_equal(read_files(f, "log", &log), 1);
     assert_int_equal(log.len, 0);
 }
@@ -182,8 +182,8 @@ recording_ends_at_the_limit_of_files(void **state)
         assert_int_equal(close(open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600)), 0);
     }
     record_to(f, dir);
-    call(f, NULL, DONE);
-    call(f, NULL, "<Other/>");
+    call(f, nullptr, DONE);
+    call(f, nullptr, "<Other/>");
     assert_int_equal(read_files(f, "r/*", &text), RECORDING_FILES_MAX);
     assert_int_equal(read_files(f, "log", &text), 1);
     assert_non_null(strstr(buf_str(&text), "the directory is full"));
@@ -229,7 +229,7 @@ recording_needs_the_parent_directory(void **state)
 int
 mkdir(const char *path, mode_t mode)
 {
-    while (strstr(path, "/hangs") != NULL) {
+    while (strstr(path, "/hangs") != nullptr) {
         (void)pause();
     }
     return mkdirat(AT_FDCWD, path, mode);
@@ -264,5 +264,5 @@ main(void)
         FAKE_TEST(recording_gives_up_on_a_disk_that_hangs),
     };
 
-    return cmocka_run_group_tests_name("recording", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("recording", tests, nullptr, nullptr);
 }

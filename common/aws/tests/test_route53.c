@@ -35,7 +35,7 @@ list(struct fake *f, const char *name, struct route53_sets *ret, struct err *e)
 static void
 read_one(struct fake *f, const char *answer, struct route53_sets *ret)
 {
-    struct err e = {0};
+    struct err e = {};
 
     FAKE_SCRIPT(f, {.method = "GET", .status = 200, .answer = answer});
     assert_int_equal(list(f, NAME, ret, &e), 0);
@@ -60,7 +60,7 @@ change(struct fake *f, const struct route53_change *changes, size_t n,
 /* --- ids and zones ------------------------------------------------------------------------- */
 
 static void
-route53_id_with_and_without_its_path(void **state)
+route53_id_with_and_without_its_path(void **)
 {
     static const char *const no_ids[] = {"",
                                          "/hostedzone/",
@@ -71,7 +71,6 @@ route53_id_with_and_without_its_path(void **state)
                                          "Z12345678901234567890123456789012"};
     char id[ROUTE53_ID_MAX] = "untouched";
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(no_ids); i++) {
         assert_false(route53_id(no_ids[i], id));
         assert_string_equal(id, "untouched");
@@ -88,8 +87,8 @@ static void
 route53_find_zones_exact_name_only(void **state)
 {
     struct fake *f = *state;
-    OCF_CLEANUP(route53_zones_done) struct route53_zones zones = {0};
-    struct err e = {0};
+    OCF_CLEANUP(route53_zones_done) struct route53_zones zones = {};
+    struct err e = {};
 
     FAKE_SCRIPT(f, {.method = "GET",
                     .status = 200,
@@ -116,8 +115,8 @@ static void
 route53_find_zones_pages_followed_while_they_have_the_name(void **state)
 {
     struct fake *f = *state;
-    OCF_CLEANUP(route53_zones_done) struct route53_zones zones = {0};
-    struct err e = {0};
+    OCF_CLEANUP(route53_zones_done) struct route53_zones zones = {};
+    struct err e = {};
 
     FAKE_SCRIPT(f,
                 {.url = "dnsname=corp.example.&maxitems=100",
@@ -140,8 +139,8 @@ static void
 route53_find_zones_endless_pages_given_up(void **state)
 {
     struct fake *f = *state;
-    OCF_CLEANUP(route53_zones_done) struct route53_zones zones = {0};
-    struct err e = {0};
+    OCF_CLEANUP(route53_zones_done) struct route53_zones zones = {};
+    struct err e = {};
 
     FAKE_SCRIPT(f, {.times = FAKE_ALWAYS,
                     .status = 200,
@@ -156,8 +155,8 @@ static void
 route53_find_zones_signed_for_the_partition(void **state)
 {
     struct fake *f = *state;
-    OCF_CLEANUP(route53_zones_done) struct route53_zones zones = {0};
-    struct err e = {0};
+    OCF_CLEANUP(route53_zones_done) struct route53_zones zones = {};
+    struct err e = {};
 
     f->session.region = "cn-north-1";
     FAKE_SCRIPT(f, {.url = "https://route53.amazonaws.com.cn/2013-04-01/",
@@ -174,7 +173,7 @@ route53_get_zone_knows_its_vpcs(void **state)
 {
     struct fake *f = *state;
     struct route53_zone zone = {.in_vpc = false};
-    struct err e = {0};
+    struct err e = {};
 
     FAKE_SCRIPT(f, {.url = "/2013-04-01/hostedzone/Z1",
                     .times = 2,
@@ -213,7 +212,7 @@ route53_get_zone_answers_that_cannot_be(void **state)
 
     for (size_t i = 0; i < ARRAY_LEN(answers); i++) {
         struct route53_zone zone;
-        struct err e = {0};
+        struct err e = {};
 
         fake_script(f, &answers[i], 1);
         assert_int_equal(
@@ -228,7 +227,7 @@ route53_get_zone_gone_not_found(void **state)
 {
     struct fake *f = *state;
     struct route53_zone zone = {.in_vpc = false};
-    struct err e = {0};
+    struct err e = {};
 
     FAKE_SCRIPT(f, {.status = 404,
                     .answer = ERROR("NoSuchHostedZone", "No hosted zone found with ID: Z1")});
@@ -244,8 +243,8 @@ static void
 route53_list_sets_exact_name_every_type(void **state)
 {
     struct fake *f = *state;
-    OCF_CLEANUP(route53_sets_done) struct route53_sets sets = {0};
-    struct err e = {0};
+    OCF_CLEANUP(route53_sets_done) struct route53_sets sets = {};
+    struct err e = {};
 
     FAKE_SCRIPT(
         f, {.status = 200,
@@ -274,8 +273,8 @@ static void
 route53_list_sets_wildcard_asked_and_compared(void **state)
 {
     struct fake *f = *state;
-    OCF_CLEANUP(route53_sets_done) struct route53_sets sets = {0};
-    struct err e = {0};
+    OCF_CLEANUP(route53_sets_done) struct route53_sets sets = {};
+    struct err e = {};
 
     FAKE_SCRIPT(f, {.url = "&name=%5C052.corp.example.",
                     .status = 200,
@@ -289,8 +288,8 @@ static void
 route53_list_sets_pages_followed_within_the_name(void **state)
 {
     struct fake *f = *state;
-    OCF_CLEANUP(route53_sets_done) struct route53_sets sets = {0};
-    struct err e = {0};
+    OCF_CLEANUP(route53_sets_done) struct route53_sets sets = {};
+    struct err e = {};
 
     FAKE_SCRIPT(f,
                 {.status = 200,
@@ -314,8 +313,8 @@ static void
 route53_list_sets_alias_and_policy_have_no_values(void **state)
 {
     struct fake *f = *state;
-    OCF_CLEANUP(route53_sets_done) struct route53_sets sets = {0};
-    struct err e = {0};
+    OCF_CLEANUP(route53_sets_done) struct route53_sets sets = {};
+    struct err e = {};
 
     FAKE_SCRIPT(f, {.status = 200,
                     .answer = SETS(SET(NAME, "A", "",
@@ -348,8 +347,8 @@ route53_list_sets_answers_that_cannot_be(void **state)
     struct fake *f = *state;
 
     for (size_t i = 0; i < ARRAY_LEN(answers); i++) {
-        OCF_CLEANUP(route53_sets_done) struct route53_sets sets = {0};
-        struct err e = {0};
+        OCF_CLEANUP(route53_sets_done) struct route53_sets sets = {};
+        struct err e = {};
 
         fake_script(f, &answers[i], 1);
         print_message("%s\n", answers[i].answer);
@@ -361,8 +360,8 @@ static void
 route53_list_sets_too_deep_refused(void **state)
 {
     struct fake *f = *state;
-    OCF_CLEANUP(route53_sets_done) struct route53_sets sets = {0};
-    struct err e = {0};
+    OCF_CLEANUP(route53_sets_done) struct route53_sets sets = {};
+    struct err e = {};
 
     FAKE_SCRIPT(f, {.status = 200,
                     .answer = SETS(SET(NAME, "A",
@@ -381,7 +380,7 @@ route53_change_new_set_created(void **state)
     struct fake *f = *state;
     struct addr values[] = {address("2001:db8::1"), address("2001:db8::2")};
     struct route53_change_info info = {.is_pending = false};
-    struct err e = {0};
+    struct err e = {};
 
     FAKE_SCRIPT(f, {.method = "POST", .status = 200, .answer = CHANGED("PENDING")});
     assert_int_equal(change(f,
@@ -415,10 +414,10 @@ static void
 route53_change_old_deleted_as_read_attributes_kept(void **state)
 {
     struct fake *f = *state;
-    OCF_CLEANUP(route53_sets_done) struct route53_sets sets = {0};
+    OCF_CLEANUP(route53_sets_done) struct route53_sets sets = {};
     struct addr value = address("10.0.4.10");
     struct route53_change_info info = {.is_pending = true};
-    struct err e = {0};
+    struct err e = {};
 
     read_one(f,
              SETS(SET("DB.corp.example.", "A", WEIGHTED, DATA("60", "10.0.2.10") AFTER), COMPLETE),
@@ -442,9 +441,9 @@ static void
 route53_change_without_values_deletes(void **state)
 {
     struct fake *f = *state;
-    OCF_CLEANUP(route53_sets_done) struct route53_sets sets = {0};
+    OCF_CLEANUP(route53_sets_done) struct route53_sets sets = {};
     struct route53_change_info info = {.is_pending = true};
-    struct err e = {0};
+    struct err e = {};
 
     read_one(f, SETS(SET(NAME, "A", "", DATA("60", "10.0.2.10")), COMPLETE), &sets);
     FAKE_SCRIPT(f, {.method = "POST", .status = 200, .answer = CHANGED("INSYNC")});
@@ -468,7 +467,7 @@ route53_change_stale_is_a_conflict(void **state)
     for (size_t i = 0; i < ARRAY_LEN(answers); i++) {
         struct route53_change_info info = {.id = "untouched"};
         struct addr value = address("10.0.4.10");
-        struct err e = {0};
+        struct err e = {};
 
         FAKE_SCRIPT(f, {.status = 400, .answer = answers[i]});
         assert_int_equal(
@@ -487,7 +486,7 @@ route53_change_prior_request_waited_for(void **state)
     struct fake *f = *state;
     struct route53_change_info info = {.is_pending = true};
     struct addr value = address("10.0.4.10");
-    struct err e = {0};
+    struct err e = {};
 
     FAKE_SCRIPT(
         f,
@@ -519,7 +518,7 @@ route53_change_lost_answer_uncertain(void **state)
     for (size_t i = 0; i < ARRAY_LEN(answers); i++) {
         struct route53_change_info info = {.id = "untouched"};
         struct addr value = address("10.0.4.10");
-        struct err e = {0};
+        struct err e = {};
 
         fake_script(f, &answers[i], 1);
         assert_int_equal(
@@ -539,7 +538,7 @@ route53_trial_creates_what_it_deletes(void **state)
     const struct route53_change trials[] = {route53_trial("A"), route53_trial("AAAA")};
     struct fake *f = *state;
     struct route53_change_info info;
-    struct err e = {0};
+    struct err e = {};
 
     FAKE_SCRIPT(f, {.status = 400, .answer = ERROR("InvalidChangeBatch", "was not found")});
     assert_int_equal(change(f, trials, 2, &info, &e), -ERR_CONFLICT);
@@ -554,7 +553,7 @@ route53_change_too_long_refused(void **state)
     OCF_FREE char *big = NEW(char, AWS_FORM_MAX);
     struct route53_set old = {.data.data = big};
     struct route53_change_info info = {.is_pending = true};
-    struct err e = {0};
+    struct err e = {};
 
     memset(big, 'x', AWS_FORM_MAX - 1);
     assert_int_equal(change(f, &(struct route53_change){.old = &old, .type = "A"}, 1, &info, &e),
@@ -567,7 +566,7 @@ route53_get_change_pending_then_in_sync(void **state)
 {
     struct fake *f = *state;
     struct route53_change_info info = {.is_pending = false};
-    struct err e = {0};
+    struct err e = {};
 
     FAKE_SCRIPT(f,
                 {.method = "GET",
@@ -599,13 +598,13 @@ static void
 route53_calls_and_retries_keep_the_pace(void **state)
 {
     struct fake *f = *state;
-    struct err e = {0};
+    struct err e = {};
 
     f->session.cache = &f->cache;
     FAKE_SCRIPT(f, {.times = 8, .status = 400, .answer = ERROR("Throttling", "Rate exceeded")},
                 {.times = 32, .status = 200, .answer = SETS("", COMPLETE)});
     for (unsigned i = 0; i < 32; i++) {
-        OCF_CLEANUP(route53_sets_done) struct route53_sets sets = {0};
+        OCF_CLEANUP(route53_sets_done) struct route53_sets sets = {};
 
         assert_int_equal(list(f, NAME, &sets, &e), 0);
     }
@@ -619,8 +618,8 @@ static void
 route53_no_turn_before_the_deadline_no_request(void **state)
 {
     struct fake *f = *state;
-    struct route53_sets sets = {0};
-    struct err e = {0};
+    struct route53_sets sets = {};
+    struct err e = {};
 
     f->session.cache = &f->cache;
     FAKE_SCRIPT(f, {.times = 2, .status = 200, .answer = SETS("", COMPLETE)});
@@ -662,5 +661,5 @@ main(void)
         FAKE_TEST(route53_no_turn_before_the_deadline_no_request),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -41,7 +41,7 @@ route53_rate_wait_many_calls_stay_under_five_a_second(void **state)
 {
     struct fake *f = *state;
     uint64_t at_ms[100];
-    struct err e = {0};
+    struct err e = {};
 
     for (size_t i = 0; i < ARRAY_LEN(at_ms); i++) {
         assert_int_equal(turn(f, fake_deadline(f, 60000), &e), 0);
@@ -58,7 +58,7 @@ route53_rate_wait_without_a_pause_three_a_second(void **state)
 {
     struct fake *f = *state;
     uint64_t began_ms = f->mono_ms;
-    struct err e = {0};
+    struct err e = {};
 
     for (unsigned i = 0; i < 32; i++) {
         assert_int_equal(turn(f, fake_deadline(f, 60000), &e), 0);
@@ -71,7 +71,7 @@ route53_rate_wait_turn_after_the_deadline_reserves_nothing(void **state)
 {
     struct fake *f = *state;
     uint64_t began_ms = f->mono_ms;
-    struct err e = {0};
+    struct err e = {};
 
     for (unsigned i = 0; i < 4; i++) {
         assert_int_equal(turn(f, fake_deadline(f, 60000), &e), 0);
@@ -88,7 +88,7 @@ static void
 route53_rate_wait_cancelled(void **state)
 {
     struct fake *f = *state;
-    struct err e = {0};
+    struct err e = {};
 
     f->cancel_sleep = 1;
     assert_int_equal(turn(f, fake_deadline(f, 60000), &e), 0);
@@ -102,12 +102,12 @@ route53_rate_wait_nowhere_to_meet_not_paced(void **state)
 {
     struct fake *f = *state;
     struct cache closed = {.dir_fd = -1};
-    struct err e = {0};
+    struct err e = {};
 
     for (unsigned i = 0; i < 20; i++) {
         struct deadline d = fake_deadline(f, 10);
 
-        assert_int_equal(route53_rate_wait(NULL, d, &e), 0);
+        assert_int_equal(route53_rate_wait(nullptr, d, &e), 0);
         assert_int_equal(route53_rate_wait(&closed, d, &e), 0);
     }
     assert_int_equal(f->n_sleeps, 0);
@@ -118,7 +118,7 @@ route53_rate_wait_file_of_others_not_paced(void **state)
 {
     struct fake *f = *state;
     char path[256];
-    struct err e = {0};
+    struct err e = {};
 
     rate_file(f, path);
     assert_int_equal(symlink("/dev/null", path), 0);
@@ -150,7 +150,7 @@ route53_rate_wait_damaged_file_begins_anew(void **state)
     };
     struct fake *f = *state;
     char path[256];
-    struct err e = {0};
+    struct err e = {};
 
     rate_file(f, path);
     for (size_t i = 0; i < ARRAY_LEN(damaged); i++) {
@@ -172,7 +172,7 @@ route53_rate_wait_lock_held_on_to_goes_unpaced(void **state)
 {
     struct fake *f = *state;
     char path[256];
-    struct err e = {0};
+    struct err e = {};
     int fd = -1;
 
     rate_file(f, path);
@@ -191,18 +191,19 @@ route53_rate_wait_processes_do_not_share_a_turn(void **state)
     enum { CHILDREN = 8 };
     struct fake *f = *state;
     pid_t children[CHILDREN];
-    uint64_t began_ms = deadline_now_ms(deadline_in(&clock_system, NULL, 0, -1));
+    uint64_t began_ms = deadline_now_ms(deadline_in(&clock_system, nullptr, 0, -1));
     unsigned long long used_ms = 0;
     char path[256];
-    FILE *file = NULL;
+    FILE *file = nullptr;
 
     for (unsigned i = 0; i < CHILDREN; i++) {
         children[i] = fork();
         assert_true(children[i] >= 0);
         if (children[i] == 0) {
-            struct err e = {0};
+            struct err e = {};
 
-            _exit(route53_rate_wait(&f->cache, deadline_in(&clock_system, NULL, 60000, -1), &e) == 0
+            _exit(route53_rate_wait(&f->cache, deadline_in(&clock_system, nullptr, 60000, -1),
+                                    &e) == 0
                       ? 0
                       : 1);
         }
@@ -236,5 +237,5 @@ main(void)
         FAKE_TEST(route53_rate_wait_processes_do_not_share_a_turn),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -51,9 +51,8 @@ sign(const struct sigv4_request *r, const char *key_id, const char *secret, cons
 }
 
 static void
-sigv4_sign_ec2_call_gives_headers(void **state)
+sigv4_sign_ec2_call_gives_headers(void **)
 {
-    (void)state;
     assert_int_equal(sign(&ec2_call, "AKIDEXAMPLE", "a/secret+for/tests", TOKEN), 0);
     assert_string_equal(date, "20261121T012345Z");
     assert_string_equal(authorization,
@@ -63,7 +62,7 @@ sigv4_sign_ec2_call_gives_headers(void **state)
 }
 
 static void
-sigv4_sign_dates_are_utc(void **state)
+sigv4_sign_dates_are_utc(void **)
 {
     static const struct {
         int64_t time_s;
@@ -76,7 +75,6 @@ sigv4_sign_dates_are_utc(void **state)
         {253402300799, "99991231T235959Z"},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct sigv4_request r = ec2_call;
 
@@ -87,19 +85,17 @@ sigv4_sign_dates_are_utc(void **state)
 }
 
 static void
-sigv4_sign_empty_token_is_no_token(void **state)
+sigv4_sign_empty_token_is_no_token(void **)
 {
-    (void)state;
     assert_int_equal(sign(&ec2_call, "AKID", "s", ""), 0);
     assert_null(strstr(authorization, "x-amz-security-token"));
 }
 
 static void
-sigv4_sign_control_characters_and_bad_dates_refused(void **state)
+sigv4_sign_control_characters_and_bad_dates_refused(void **)
 {
     struct sigv4_request bad[11];
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(bad); i++) {
         bad[i] = ec2_call;
     }
@@ -124,12 +120,11 @@ sigv4_sign_control_characters_and_bad_dates_refused(void **state)
 }
 
 static void
-sigv4_sign_oversized_text_is_told(void **state)
+sigv4_sign_oversized_text_is_told(void **)
 {
     struct sigv4_request r = ec2_call;
     char text[SIGV4_TEXT_MAX + 1] = "";
 
-    (void)state;
     memset(text, 'q', sizeof(text) - 1);
     text[0] = '/';
     r.target = text;
@@ -148,5 +143,5 @@ main(void)
         cmocka_unit_test(sigv4_sign_oversized_text_is_told),
     };
 
-    return cmocka_run_group_tests_name("sigv4", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("sigv4", tests, nullptr, nullptr);
 }

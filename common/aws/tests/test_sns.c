@@ -12,7 +12,7 @@ static int
 publish(struct fake *f, const char *arn, const char *subject)
 {
     const struct sns_message m = {"abc", "failover", subject, "a&b=c+\n"};
-    struct err e = {0};
+    struct err e = {};
 
     return sns_publish(&f->session, arn, &m, fake_deadline(f, 9000), &e);
 }
@@ -72,7 +72,7 @@ sns_publish_other_answers_are_errors(void **state)
 }
 
 static void
-sns_topic_region_only_of_a_topic(void **state)
+sns_topic_region_only_of_a_topic(void **)
 {
     static const char *const wrong[] = {
         "",
@@ -85,7 +85,6 @@ sns_topic_region_only_of_a_topic(void **state)
         "arn:aws:sns:ap-nooooooooooooooooooooooooooooooooooortheast-1:123456789012:ops"};
     char region[ENDPOINT_REGION_MAX];
 
-    (void)state;
     assert_true(sns_topic_region("arn:aws-us-gov:sns:us-gov-west-1:123456789012:a.fifo", region));
     assert_string_equal(region, "us-gov-west-1");
     for (size_t i = 0; i < ARRAY_LEN(wrong); i++) {
@@ -104,5 +103,5 @@ main(void)
         FAKE_TEST(sns_topic_region_only_of_a_topic),
     };
 
-    return cmocka_run_group_tests_name("sns", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("sns", tests, nullptr, nullptr);
 }

@@ -2,6 +2,7 @@
 #include "tests/fake_http.h"
 
 #include "aws/sts.h"
+#include "base/parse.h"
 
 #define ROLE_ARN "arn:aws:iam::123456789012:role/vip"
 
@@ -17,8 +18,8 @@ sts_assume_role_gives_credentials(void **state)
 {
     struct fake *f = *state;
     const struct sts_role role = {.role_arn = ROLE_ARN, .session_name = "n1", .external_id = "e/1"};
-    struct aws_credentials c = {0};
-    struct err e = {0};
+    struct aws_credentials c = {};
+    struct err e = {};
 
     FAKE_SCRIPT(
         f, {.status = 200,
@@ -46,8 +47,8 @@ sts_assume_role_with_web_identity_is_not_signed(void **state)
     struct fake *f = *state;
     const struct sts_role role = {
         .role_arn = ROLE_ARN, .session_name = "n1", .web_identity_token = "eyJ.a.b"};
-    struct aws_credentials c = {0};
-    struct err e = {0};
+    struct aws_credentials c = {};
+    struct err e = {};
 
     FAKE_SCRIPT(f, {.status = 200,
                     .answer = ASSUMED("AssumeRoleWithWebIdentity", "ASIA2", "s", "t",
@@ -67,7 +68,7 @@ sts_assume_role_refused_names_the_role(void **state)
     struct fake *f = *state;
     const struct sts_role role = {.role_arn = ROLE_ARN, .session_name = "n1"};
     struct aws_credentials c = {.expires_s = 42};
-    struct err e = {0};
+    struct err e = {};
 
     FAKE_SCRIPT(f, {.status = 403,
                     .request_id = "id-1",
@@ -104,7 +105,7 @@ sts_assume_role_unusable_answers_refused_untouched(void **state)
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct aws_credentials c = {.expires_s = 42};
-        struct err e = {0};
+        struct err e = {};
 
         print_message("  %s\n", cases[i].name);
         FAKE_SCRIPT(f, {.status = 200, .answer = cases[i].answer});
@@ -126,7 +127,7 @@ sts_assume_role_oversized_token_refused(void **state)
     OCF_BUF struct buf answer = BUF_INIT(65536);
     struct fake *f = *state;
     struct aws_credentials c = {.expires_s = 42};
-    struct err e = {0};
+    struct err e = {};
 
     assert_int_equal(buf_adds(&answer, "<AssumeRoleResponse><AssumeRoleResult><Credentials>"
                                        "<AccessKeyId>k</AccessKeyId><SecretAccessKey>s"
@@ -147,7 +148,7 @@ sts_assume_role_oversized_token_refused(void **state)
 }
 
 static void
-sts_parse_time_table(void **state)
+parse_utc_time_table(void **)
 {
     static const struct {
         const char *text;
@@ -174,10 +175,9 @@ sts_parse_time_table(void **state)
         {"Sat, 21 Nov 2026 12:00:00 GMT", 0},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         print_message("  %s\n", cases[i].text);
-        assert_int_equal(sts_parse_time(cases[i].text), cases[i].time_s);
+        assert_int_equal(parse_utc_time(cases[i].text), cases[i].time_s);
     }
 }
 
@@ -190,8 +190,8 @@ main(void)
         FAKE_TEST(sts_assume_role_refused_names_the_role),
         FAKE_TEST(sts_assume_role_unusable_answers_refused_untouched),
         FAKE_TEST(sts_assume_role_oversized_token_refused),
-        cmocka_unit_test(sts_parse_time_table),
+        cmocka_unit_test(parse_utc_time_table),
     };
 
-    return cmocka_run_group_tests_name("sts", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("sts", tests, nullptr, nullptr);
 }

@@ -14,7 +14,7 @@
 int
 main(int argc, char **argv)
 {
-    OCF_CLEANUP(profile_files_done) struct profile_files f = {0};
+    OCF_CLEANUP(profile_files_done) struct profile_files f = {};
     struct err e;
 
     if (argc < 3) {
@@ -35,7 +35,7 @@ main(int argc, char **argv)
         const char *value = argv[i][0] == '@' ? profile_endpoint_url(&f, argv[2], argv[i] + 1)
                                               : profile_value(&f, argv[2], argv[i]);
 
-        if (value != NULL) {
+        if (value != nullptr) {
             printf("%s=%s\n", argv[i], value);
         }
     }

@@ -15,7 +15,7 @@
 static const char *
 text_of(struct json_object *request, const char *name)
 {
-    struct json_object *value = NULL;
+    struct json_object *value = nullptr;
 
     return json_object_object_get_ex(request, name, &value) ? json_object_get_string(value) : "";
 }
@@ -39,13 +39,13 @@ answer_line(struct json_object *request)
         .secret_access_key = secret_of(request, "secret_access_key"),
         .session_token = secret_of(request, "session_token"),
     };
-    OCF_FREE char *target = NULL;
+    OCF_FREE char *target = nullptr;
     struct sigv4_request r = {
         .method = text_of(request, "method"),
         .host = text_of(request, "host"),
-        .content_type = json_object_object_get_ex(request, "content_type", NULL)
+        .content_type = json_object_object_get_ex(request, "content_type", nullptr)
                             ? text_of(request, "content_type")
-                            : NULL,
+                            : nullptr,
         .body = text_of(request, "body"),
         .body_len = strlen(text_of(request, "body")),
         .service = text_of(request, "service"),
@@ -69,7 +69,7 @@ answer_line(struct json_object *request)
         json_object_object_add(answer, "authorization", json_object_new_string(authorization.data));
         json_object_object_add(
             answer, "token",
-            c.session_token.len == 0 ? NULL : json_object_new_string(c.session_token.data));
+            c.session_token.len == 0 ? nullptr : json_object_new_string(c.session_token.data));
     }
     puts(json_object_to_json_string_ext(answer, JSON_C_TO_STRING_PLAIN));
     json_object_put(answer);
@@ -78,13 +78,13 @@ answer_line(struct json_object *request)
 int
 main(void)
 {
-    OCF_FREE char *line = NULL;
+    OCF_FREE char *line = nullptr;
     size_t size = 0;
 
     while (getline(&line, &size, stdin) > 0) {
         struct json_object *request = json_tokener_parse(line);
 
-        if (request == NULL) {
+        if (request == nullptr) {
             fputs("tool_sigv4: a line is not JSON\n", stderr);
             return 1;
         }

@@ -22,14 +22,13 @@ round_trip(const struct addr *a, struct buf *trace)
 }
 
 void
-fuzz_run(const char *text, size_t len, struct buf *trace)
+fuzz_run(const char *text, size_t, struct buf *trace)
 {
     static const struct addr untouched = {.family = 12345};
     struct addr_list list = {.n = 0};
     struct addr one = untouched;
     struct addr net = untouched;
 
-    (void)len;
     if (addr_parse(text, &one)) {
         FUZZ_CHECK(one.prefix_len == 8 * addr_len(&one));
         round_trip(&one, trace);

@@ -45,7 +45,7 @@ fuzz_run(const char *text, size_t len, struct buf *trace)
 {
     OCF_BUF struct buf got = BUF_INIT_SECRET(CACHE_ENTRY_MAX);
     FAKE_INSTANCE ctx;
-    struct err e = {0};
+    struct err e = {};
 
     fuzz_node(&ctx);
     put_file(&ctx.cache, text, len);

@@ -16,9 +16,8 @@ static struct {
 } script;
 
 ssize_t
-mnl_socket_sendto(const struct mnl_socket *socket, const void *data, size_t len)
+mnl_socket_sendto(const struct mnl_socket *, const void *data, size_t len)
 {
-    (void)socket;
     FUZZ_CHECK(mnl_nlmsg_ok(data, (int)len));
     return (ssize_t)len;
 }
@@ -51,7 +50,7 @@ address_to(const struct mnl_socket *socket, void *data, size_t len)
 ssize_t
 mnl_socket_recvfrom(const struct mnl_socket *socket, void *data, size_t size)
 {
-    const char *piece = NULL;
+    const char *piece = nullptr;
     size_t len = 0;
 
     if (!fuzz_next_piece(&script.rest, &script.rest_len, &piece, &len)) {
@@ -83,7 +82,7 @@ static void
 read_links(const char *text, size_t len, struct buf *trace)
 {
     struct netif_link link = {.index = 12345};
-    struct err e = {0};
+    struct err e = {};
 
     script.rest = text;
     script.rest_len = len;
@@ -91,7 +90,7 @@ read_links(const char *text, size_t len, struct buf *trace)
     script.rest = text;
     script.rest_len = len;
     link.index = 12345;
-    e = (struct err){0};
+    e = (struct err){};
     say_link(netif_by_mac("02:00:00:00:00:0a", &link, &e), &link, &e, trace);
 }
 
@@ -99,7 +98,7 @@ static void
 read_addresses(const char *text, size_t len, const char *vip, struct buf *trace)
 {
     struct netif_hit hit = {.index = 12345};
-    struct err e = {0};
+    struct err e = {};
     struct addr a;
     int rc = 0;
 

@@ -6,17 +6,17 @@
 
 FUZZ_XML_MUTATOR
 
-#define ELEMENTS_MAX 4096
-#define SHARED_MAX   3
+constexpr int ELEMENTS_MAX = 4096;
+constexpr int SHARED_MAX = 3;
 
 static size_t
 walk(const struct xml_node *n, size_t seen, struct buf *trace)
 {
-    for (; n != NULL && seen < ELEMENTS_MAX; n = xml_next(n)) {
+    for (; n != nullptr && seen < ELEMENTS_MAX; n = xml_next(n)) {
         const char *text = xml_text(n, "");
 
-        FUZZ_CHECK(text != NULL && xml_is(n, "", text) && xml_find(n, "") == n);
-        if (xml_first(n) != NULL && strchr(xml_name(xml_first(n)), '/') == NULL) {
+        FUZZ_CHECK(text != nullptr && xml_is(n, "", text) && xml_find(n, "") == n);
+        if (xml_first(n) != nullptr && strchr(xml_name(xml_first(n)), '/') == nullptr) {
             FUZZ_CHECK(xml_find(n, xml_name(xml_first(n))) == xml_first(n));
         }
         fuzz_say(trace, "%s=%s\n", xml_name(n), text);
@@ -28,7 +28,7 @@ walk(const struct xml_node *n, size_t seen, struct buf *trace)
 static void
 check_wiped(const struct xml_node *n, size_t depth)
 {
-    for (; n != NULL && depth > 0; n = xml_next(n)) {
+    for (; n != nullptr && depth > 0; n = xml_next(n)) {
         const char *text = xml_text(n, "");
 
         /* The library shares white space and texts as short as these; they are no secrets. */
@@ -40,18 +40,18 @@ check_wiped(const struct xml_node *n, size_t depth)
 void
 fuzz_run(const char *text, size_t len, struct buf *trace)
 {
-    OCF_XML struct xml_document *x = NULL;
-    struct err e = {0};
+    OCF_XML struct xml_document *x = nullptr;
+    struct err e = {};
     int rc = xml_parse(text, len, &x, &e);
 
     if (rc < 0) {
-        FUZZ_CHECK(x == NULL);
+        FUZZ_CHECK(x == nullptr);
         fuzz_error(trace, rc, &e);
         return;
     }
-    FUZZ_CHECK(xml_root(x, NULL) != NULL);
-    FUZZ_CHECK(xml_root(x, xml_name(xml_root(x, NULL))) == xml_root(x, NULL));
-    (void)walk(xml_root(x, NULL), 0, trace);
+    FUZZ_CHECK(xml_root(x, nullptr) != nullptr);
+    FUZZ_CHECK(xml_root(x, xml_name(xml_root(x, nullptr))) == xml_root(x, nullptr));
+    (void)walk(xml_root(x, nullptr), 0, trace);
     xml_wipe(x);
-    check_wiped(xml_root(x, NULL), 64);
+    check_wiped(xml_root(x, nullptr), 64);
 }

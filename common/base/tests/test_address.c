@@ -7,14 +7,14 @@
 static struct addr
 cidr(const char *text)
 {
-    struct addr a = {0};
+    struct addr a = {};
 
     assert_true(addr_parse_cidr(text, &a));
     return a;
 }
 
 static void
-addr_parse_valid_gives_canonical_text(void **state)
+addr_parse_valid_gives_canonical_text(void **)
 {
     static const struct {
         const char *text;
@@ -33,9 +33,8 @@ addr_parse_valid_gives_canonical_text(void **state)
          "2001:db8:aaaa:bbbb:cccc:dddd:eeee:ffff", "2001:db8:aaaa:bbbb:cccc:dddd:eeee:ffff/128"},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct addr a = {0};
+        struct addr a = {};
         char text[ADDR_TEXT_MAX];
 
         assert_true(addr_parse(cases[i].text, &a));
@@ -48,7 +47,7 @@ addr_parse_valid_gives_canonical_text(void **state)
 }
 
 static void
-addr_parse_invalid_refused_untouched(void **state)
+addr_parse_invalid_refused_untouched(void **)
 {
     static const char *const texts[] = {
         "",
@@ -77,7 +76,6 @@ addr_parse_invalid_refused_untouched(void **state)
         "localhost",
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(texts); i++) {
         struct addr a = {.family = 99};
 
@@ -87,7 +85,7 @@ addr_parse_invalid_refused_untouched(void **state)
 }
 
 static void
-addr_parse_cidr_valid_keeps_prefix(void **state)
+addr_parse_cidr_valid_keeps_prefix(void **)
 {
     static const struct {
         const char *text;
@@ -106,7 +104,6 @@ addr_parse_cidr_valid_keeps_prefix(void **state)
         {"2001:db8::/127", 127},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct addr a = cidr(cases[i].text);
         char text[ADDR_TEXT_MAX];
@@ -117,7 +114,7 @@ addr_parse_cidr_valid_keeps_prefix(void **state)
 }
 
 static void
-addr_parse_cidr_invalid_refused_untouched(void **state)
+addr_parse_cidr_invalid_refused_untouched(void **)
 {
     static const char *const texts[] = {
         "",
@@ -144,7 +141,6 @@ addr_parse_cidr_invalid_refused_untouched(void **state)
         "2001:db8:aaaa:bbbb:cccc:dddd:eeee:ffff:2001:db8:aaaa:bbbb/64",
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(texts); i++) {
         struct addr a = {.family = 99};
 
@@ -154,14 +150,13 @@ addr_parse_cidr_invalid_refused_untouched(void **state)
 }
 
 static void
-addr_equal_any_difference_is_unequal(void **state)
+addr_equal_any_difference_is_unequal(void **)
 {
     static const char *const texts[] = {
         "10.1.0.10/32", "10.1.0.100/32", "10.1.0.1/32",          "10.1.0.0/24",     "10.1.0.0/16",
         "a01:a::/32",   "::/32",         "::ffff:10.1.0.10/128", "2001:db8::1/128", "0.0.0.0/32",
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(texts); i++) {
         for (size_t j = 0; j < ARRAY_LEN(texts); j++) {
             struct addr a = cidr(texts[i]);
@@ -173,18 +168,17 @@ addr_equal_any_difference_is_unequal(void **state)
 }
 
 static void
-addr_equal_ignores_unused_bytes(void **state)
+addr_equal_ignores_unused_bytes(void **)
 {
     struct addr a = cidr("10.1.0.10/32");
     struct addr b = cidr("10.1.0.10/32");
 
-    (void)state;
     memset(b.ip.bytes + 4, 0xff, 12);
     assert_true(addr_equal(&a, &b));
 }
 
 static void
-addr_contains_compares_bits(void **state)
+addr_contains_compares_bits(void **)
 {
     static const struct {
         const char *net;
@@ -210,7 +204,6 @@ addr_contains_compares_bits(void **state)
         {"2001:db8:100::/56", "2001:db8:100:100::1/128", false},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct addr net = cidr(cases[i].net);
         struct addr a = cidr(cases[i].a);
@@ -220,17 +213,16 @@ addr_contains_compares_bits(void **state)
 }
 
 static void
-addr_text_no_family_is_empty(void **state)
+addr_text_no_family_is_empty(void **)
 {
-    struct addr none = {0};
+    struct addr none = {};
     char text[ADDR_TEXT_MAX];
 
-    (void)state;
     assert_string_equal(addr_text(&none, text), "");
 }
 
 static void
-addr_list_has_exact_address_only(void **state)
+addr_list_has_exact_address_only(void **)
 {
     static const char *const texts[] = {"52.9.0.123/32", "10.1.0.10/32", "2001:db8::10/128",
                                         "10.2.0.0/16"};
@@ -246,7 +238,6 @@ addr_list_has_exact_address_only(void **state)
     };
     struct addr_list list = {.n = 0};
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct addr a = cidr(cases[i].text);
 
@@ -261,13 +252,12 @@ addr_list_has_exact_address_only(void **state)
 }
 
 static void
-addr_list_has_at_every_place_and_not_behind_the_end(void **state)
+addr_list_has_at_every_place_and_not_behind_the_end(void **)
 {
     static struct addr_list list;
     struct addr a = cidr("10.1.0.10/32");
     struct addr other = cidr("10.1.0.11/32");
 
-    (void)state;
     for (size_t i = 0; i < ADDR_LIST_MAX; i++) {
         list.items[i] = other;
     }
@@ -299,5 +289,5 @@ main(void)
         cmocka_unit_test(addr_list_has_at_every_place_and_not_behind_the_end),
     };
 
-    return cmocka_run_group_tests_name("address", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("address", tests, nullptr, nullptr);
 }

@@ -10,12 +10,11 @@ struct pair {
 };
 
 static void
-array_add_copies_the_items_in_their_order(void **state)
+array_add_copies_the_items_in_their_order(void **)
 {
-    OCF_FREE struct pair *items = NULL;
+    OCF_FREE struct pair *items = nullptr;
     size_t n = 0;
 
-    (void)state;
     for (uint64_t i = 0; i < 1000; i++) {
         struct pair p = {.key = "k", .value = i};
 
@@ -30,14 +29,13 @@ array_add_copies_the_items_in_their_order(void **state)
 }
 
 static void
-array_add_of_one_too_many_changes_nothing(void **state)
+array_add_of_one_too_many_changes_nothing(void **)
 {
-    OCF_FREE uint64_t *items = NULL;
-    const uint64_t *before = NULL;
+    OCF_FREE uint64_t *items = nullptr;
+    const uint64_t *before = nullptr;
     uint64_t item = 7;
     size_t n = 0;
 
-    (void)state;
     assert_int_equal(ARRAY_ADD(&items, &n, 0, &item), -ERR_TOO_BIG);
     assert_null(items);
     assert_int_equal(ARRAY_ADD(&items, &n, 1, &item), 0);
@@ -56,5 +54,5 @@ main(void)
         cmocka_unit_test(array_add_of_one_too_many_changes_nothing),
     };
 
-    return cmocka_run_group_tests_name("array", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("array", tests, nullptr, nullptr);
 }

@@ -33,11 +33,10 @@ __explicit_bzero_chk(void *data, size_t len, size_t size)
 }
 
 static void
-buf_str_nothing_added_is_empty(void **state)
+buf_str_nothing_added_is_empty(void **)
 {
     OCF_BUF struct buf b = BUF_INIT(10);
 
-    (void)state;
     assert_string_equal(buf_str(&b), "");
     assert_null(b.data);
     assert_int_equal(buf_adds(&b, ""), 0);
@@ -45,12 +44,11 @@ buf_str_nothing_added_is_empty(void **state)
 }
 
 static void
-buf_add_pieces_are_joined_and_terminated(void **state)
+buf_add_pieces_are_joined_and_terminated(void **)
 {
     OCF_BUF struct buf b = BUF_INIT(1000);
     char want[1001] = "";
 
-    (void)state;
     for (int i = 0; i < 1000; i++) {
         want[i] = (char)('a' + i % 26);
         assert_int_equal(buf_add(&b, &want[i], 1), 0);
@@ -60,11 +58,10 @@ buf_add_pieces_are_joined_and_terminated(void **state)
 }
 
 static void
-buf_add_nul_bytes_are_kept(void **state)
+buf_add_nul_bytes_are_kept(void **)
 {
     OCF_BUF struct buf b = BUF_INIT(10);
 
-    (void)state;
     assert_int_equal(buf_add(&b, "a\0b", 3), 0);
     assert_int_equal(buf_add(&b, "\0", 1), 0);
     assert_int_equal(b.len, 4);
@@ -72,11 +69,10 @@ buf_add_nul_bytes_are_kept(void **state)
 }
 
 static void
-buf_add_beyond_maximum_refused_unchanged(void **state)
+buf_add_beyond_maximum_refused_unchanged(void **)
 {
     OCF_BUF struct buf b = BUF_INIT(8);
 
-    (void)state;
     assert_int_equal(buf_add(&b, "123456789", 9), -ERR_TOO_BIG);
     assert_null(b.data);
     assert_int_equal(buf_add(&b, "1", 1), -ERR_TOO_BIG); /* a text with a gap is of no use */
@@ -93,13 +89,12 @@ buf_add_beyond_maximum_refused_unchanged(void **state)
 }
 
 static void
-buf_add_huge_length_does_not_overflow(void **state)
+buf_add_huge_length_does_not_overflow(void **)
 {
     /* Hide the value: with link-time optimisation gcc warns about a copy that is never reached. */
     volatile size_t huge = SIZE_MAX;
     OCF_BUF struct buf b = BUF_INIT(8);
 
-    (void)state;
     assert_int_equal(buf_adds(&b, "1234"), 0);
     assert_int_equal(buf_add(&b, "x", huge), -ERR_TOO_BIG);
     assert_int_equal(buf_add(&b, "x", huge - 3), -ERR_TOO_BIG);
@@ -107,22 +102,20 @@ buf_add_huge_length_does_not_overflow(void **state)
 }
 
 static void
-buf_add_large_maximum_takes_no_memory_ahead(void **state)
+buf_add_large_maximum_takes_no_memory_ahead(void **)
 {
     OCF_BUF struct buf b = BUF_INIT(SIZE_MAX / 2 - 1);
 
-    (void)state;
     assert_int_equal(buf_adds(&b, "1234"), 0);
     assert_true(b.cap < 1024);
 }
 
 static void
-buf_addf_formats_behind(void **state)
+buf_addf_formats_behind(void **)
 {
     OCF_BUF struct buf b = BUF_INIT(1000);
     char want[600];
 
-    (void)state;
     assert_int_equal(buf_addf(&b, "%s", ""), 0);
     assert_int_equal(buf_addf(&b, "%s-%03d", "a", 7), 0);
     assert_int_equal(buf_addf(&b, "%%%500d", 1), 0);
@@ -132,7 +125,7 @@ buf_addf_formats_behind(void **state)
 }
 
 static void
-buf_add_uri_encodes_by_rfc3986(void **state)
+buf_add_uri_encodes_by_rfc3986(void **)
 {
     static const struct {
         const char *text;
@@ -152,7 +145,6 @@ buf_add_uri_encodes_by_rfc3986(void **state)
         {"!*'()", "!*", "!*%27%28%29"},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         OCF_BUF struct buf b = BUF_INIT(100);
 
@@ -162,22 +154,20 @@ buf_add_uri_encodes_by_rfc3986(void **state)
 }
 
 static void
-buf_add_xml_escapes_for_elements_and_attributes(void **state)
+buf_add_xml_escapes_for_elements_and_attributes(void **)
 {
     OCF_BUF struct buf b = BUF_INIT(40);
 
-    (void)state;
     assert_int_equal(buf_add_xml(&b, "a=\"<b>\" & \xe6\xbc\xa2"), 0);
     assert_string_equal(buf_str(&b), "a=&quot;&lt;b&gt;&quot; &amp; \xe6\xbc\xa2");
     assert_int_equal(buf_add_xml(&b, "&&&"), -ERR_TOO_BIG);
 }
 
 static void
-buf_done_buffer_is_usable_again(void **state)
+buf_done_buffer_is_usable_again(void **)
 {
     struct buf b = BUF_INIT(4);
 
-    (void)state;
     assert_int_equal(buf_adds(&b, "1234"), 0);
     buf_done(&b);
     buf_done(&b);
@@ -188,13 +178,12 @@ buf_done_buffer_is_usable_again(void **state)
 }
 
 static void
-buf_secret_every_copy_is_wiped(void **state)
+buf_secret_every_copy_is_wiped(void **)
 {
     struct buf b = BUF_INIT_SECRET(1000);
     size_t allocated = 0;
     size_t cap = 0;
 
-    (void)state;
     wiped = 0;
     for (int i = 0; i < 1000; i++) {
         assert_int_equal(buf_add(&b, "s", 1), 0);
@@ -210,11 +199,10 @@ buf_secret_every_copy_is_wiped(void **state)
 }
 
 static void
-buf_plain_is_not_wiped(void **state)
+buf_plain_is_not_wiped(void **)
 {
     struct buf b = BUF_INIT(1000);
 
-    (void)state;
     wiped = 0;
     assert_int_equal(buf_addf(&b, "%900d", 1), 0);
     buf_done(&b);
@@ -239,5 +227,5 @@ main(void)
         cmocka_unit_test(buf_plain_is_not_wiped),
     };
 
-    return cmocka_run_group_tests_name("buffer", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("buffer", tests, nullptr, nullptr);
 }

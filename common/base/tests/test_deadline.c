@@ -26,9 +26,8 @@ fake_mono_ms(void *arg)
 }
 
 static int64_t
-fake_wall_s(void *arg)
+fake_wall_s(void *)
 {
-    (void)arg;
     return 1795224225;
 }
 
@@ -50,12 +49,11 @@ static const struct clock_ops fake_clock = {
 };
 
 static void
-deadline_left_counts_down_to_zero(void **state)
+deadline_left_counts_down_to_zero(void **)
 {
     struct fake f = {.now_ms = 5000};
     struct deadline d = deadline_in(&fake_clock, &f, 100, -1);
 
-    (void)state;
     assert_int_equal(deadline_now_ms(d), 5000);
     assert_int_equal(deadline_left_ms(d), 100);
     f.now_ms += 99;
@@ -67,32 +65,29 @@ deadline_left_counts_down_to_zero(void **state)
 }
 
 static void
-deadline_very_far_away_does_not_wrap(void **state)
+deadline_very_far_away_does_not_wrap(void **)
 {
     struct fake f = {.now_ms = 5000};
     struct deadline d = deadline_in(&fake_clock, &f, UINT64_MAX - 1, -1);
 
-    (void)state;
     assert_int_equal(deadline_left_ms(d), UINT64_MAX - 5000);
     assert_int_equal(deadline_left_ms(deadline_cap(d, UINT64_MAX)), UINT64_MAX - 5000);
 }
 
 static void
-deadline_wall_is_the_clocks(void **state)
+deadline_wall_is_the_clocks(void **)
 {
     struct fake f = {.now_ms = 0};
 
-    (void)state;
     assert_int_equal(deadline_wall_s(deadline_in(&fake_clock, &f, 100, -1)), 1795224225);
 }
 
 static void
-deadline_cap_takes_the_earlier(void **state)
+deadline_cap_takes_the_earlier(void **)
 {
     struct fake f = {.now_ms = 5000};
     struct deadline d = deadline_in(&fake_clock, &f, 100, 7);
 
-    (void)state;
     assert_int_equal(deadline_left_ms(deadline_cap(d, 30)), 30);
     assert_int_equal(deadline_left_ms(deadline_cap(d, 100)), 100);
     assert_int_equal(deadline_left_ms(deadline_cap(d, 300)), 100);
@@ -103,25 +98,23 @@ deadline_cap_takes_the_earlier(void **state)
 }
 
 static void
-deadline_sleep_in_time_sleeps_all(void **state)
+deadline_sleep_in_time_sleeps_all(void **)
 {
     struct fake f = {.now_ms = 5000};
     struct deadline d = deadline_in(&fake_clock, &f, 100, 7);
 
-    (void)state;
     assert_int_equal(deadline_sleep(d, 99), 0);
     assert_int_equal(f.slept_ms, 99);
     assert_int_equal(f.cancel_fd, 7);
 }
 
 static void
-deadline_sleep_past_deadline_returns_at_once(void **state)
+deadline_sleep_past_deadline_returns_at_once(void **)
 {
     static const uint64_t sleeps[] = {100, 101, 5000, UINT64_MAX};
     struct fake f = {.now_ms = 5000};
     struct deadline d = deadline_in(&fake_clock, &f, 100, -1);
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(sleeps); i++) {
         assert_int_equal(deadline_sleep(d, sleeps[i]), -ERR_DEADLINE);
     }
@@ -131,41 +124,38 @@ deadline_sleep_past_deadline_returns_at_once(void **state)
 }
 
 static void
-deadline_sleep_cancelled_is_told(void **state)
+deadline_sleep_cancelled_is_told(void **)
 {
     struct fake f = {.sleep_rc = -ERR_CANCELLED};
 
-    (void)state;
     assert_int_equal(deadline_sleep(deadline_in(&fake_clock, &f, 100, -1), 10), -ERR_CANCELLED);
 }
 
 static uint64_t
 elapsed_ms(uint64_t since_ms)
 {
-    return clock_system.mono_ms(NULL) - since_ms;
+    return clock_system.mono_ms(nullptr) - since_ms;
 }
 
 static void
-clock_system_sleep_takes_its_time(void **state)
+clock_system_sleep_takes_its_time(void **)
 {
-    uint64_t start_ms = clock_system.mono_ms(NULL);
+    uint64_t start_ms = clock_system.mono_ms(nullptr);
 
-    (void)state;
-    assert_int_equal(clock_system.sleep_ms(NULL, 30, -1), 0);
+    assert_int_equal(clock_system.sleep_ms(nullptr, 30, -1), 0);
     assert_true(elapsed_ms(start_ms) >= 30);
-    assert_int_equal(clock_system.sleep_ms(NULL, 0, -1), 0);
+    assert_int_equal(clock_system.sleep_ms(nullptr, 0, -1), 0);
 }
 
 static void
-clock_system_sleep_readable_descriptor_cancels(void **state)
+clock_system_sleep_readable_descriptor_cancels(void **)
 {
-    uint64_t start_ms = clock_system.mono_ms(NULL);
+    uint64_t start_ms = clock_system.mono_ms(nullptr);
     int fds[2];
 
-    (void)state;
     assert_int_equal(pipe2(fds, O_CLOEXEC), 0);
     assert_int_equal(write(fds[1], "x", 1), 1);
-    assert_int_equal(clock_system.sleep_ms(NULL, 60000, fds[0]), -ERR_CANCELLED);
+    assert_int_equal(clock_system.sleep_ms(nullptr, 60000, fds[0]), -ERR_CANCELLED);
     assert_true(elapsed_ms(start_ms) < 30000);
     (void)close(fds[0]);
     (void)close(fds[1]);
@@ -174,58 +164,54 @@ clock_system_sleep_readable_descriptor_cancels(void **state)
 static volatile sig_atomic_t interrupts;
 
 static void
-on_alarm(int number)
+on_alarm(int)
 {
-    (void)number;
     interrupts = interrupts + 1;
 }
 
 static void
-clock_system_sleep_interrupted_goes_on(void **state)
+clock_system_sleep_interrupted_goes_on(void **)
 {
     struct sigaction action = {.sa_handler = on_alarm};
     struct itimerval every = {.it_interval = {.tv_usec = 5000}, .it_value = {.tv_usec = 5000}};
     struct itimerval never = {.it_value = {.tv_sec = 0}};
-    uint64_t start_ms = clock_system.mono_ms(NULL);
+    uint64_t start_ms = clock_system.mono_ms(nullptr);
 
-    (void)state;
-    assert_int_equal(sigaction(SIGALRM, &action, NULL), 0);
-    assert_int_equal(setitimer(ITIMER_REAL, &every, NULL), 0);
-    assert_int_equal(clock_system.sleep_ms(NULL, 50, -1), 0);
-    assert_int_equal(setitimer(ITIMER_REAL, &never, NULL), 0);
+    assert_int_equal(sigaction(SIGALRM, &action, nullptr), 0);
+    assert_int_equal(setitimer(ITIMER_REAL, &every, nullptr), 0);
+    assert_int_equal(clock_system.sleep_ms(nullptr, 50, -1), 0);
+    assert_int_equal(setitimer(ITIMER_REAL, &never, nullptr), 0);
     assert_true(elapsed_ms(start_ms) >= 50);
     assert_true(interrupts > 0);
 }
 
 static void
-clock_system_wall_is_now(void **state)
+clock_system_wall_is_now(void **)
 {
-    int64_t now = time(NULL);
+    int64_t now = time(nullptr);
 
-    (void)state;
-    assert_uint_in_range(clock_system.wall_s(NULL), now, now + 5);
+    assert_uint_in_range(clock_system.wall_s(nullptr), now, now + 5);
 }
 
 static void
-deadline_poll_tells_what_comes_first(void **state)
+deadline_poll_tells_what_comes_first(void **)
 {
     int data[2];
     int cancel[2];
     struct deadline d;
 
-    (void)state;
     assert_int_equal(pipe2(data, O_CLOEXEC), 0);
     assert_int_equal(pipe2(cancel, O_CLOEXEC), 0);
-    d = deadline_in(&clock_system, NULL, 20, cancel[0]);
+    d = deadline_in(&clock_system, nullptr, 20, cancel[0]);
     assert_int_equal(deadline_poll(d, data[0], POLLIN), -ERR_TIMEOUT);
     assert_int_equal(deadline_left_ms(d), 0);
-    d = deadline_in(&clock_system, NULL, UINT64_MAX, cancel[0]);
+    d = deadline_in(&clock_system, nullptr, UINT64_MAX, cancel[0]);
     assert_int_equal(write(cancel[1], "x", 1), 1);
     assert_int_equal(deadline_poll(d, data[0], POLLIN), -ERR_CANCELLED);
     assert_int_equal(write(data[1], "x", 1), 1);
     assert_int_equal(deadline_poll(d, data[0], POLLIN), 0);
     (void)close(data[1]);
-    assert_int_equal(read(data[0], (char[2]){0}, 2), 1);
+    assert_int_equal(read(data[0], (char[2]){}, 2), 1);
     d.cancel_fd = -1;
     assert_int_equal(deadline_poll(d, data[0], POLLIN), 0); /* it has been hung up */
     (void)close(data[0]);
@@ -251,5 +237,5 @@ main(void)
         cmocka_unit_test(deadline_poll_tells_what_comes_first),
     };
 
-    return cmocka_run_group_tests_name("deadline", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("deadline", tests, nullptr, nullptr);
 }

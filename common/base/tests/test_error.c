@@ -6,9 +6,8 @@
 #include <limits.h>
 
 static void
-err_class_every_code_has_class_and_text(void **state)
+err_class_every_code_has_class_and_text(void **)
 {
-    (void)state;
     for (int code = 1; code < ERR_CODE_END; code++) {
         assert_int_not_equal(err_class(-code), ERR_CLASS_NONE);
         assert_true(strlen(err_text(-code)) > 0);
@@ -18,7 +17,7 @@ err_class_every_code_has_class_and_text(void **state)
 }
 
 static void
-err_class_documented_codes_keep_their_class(void **state)
+err_class_documented_codes_keep_their_class(void **)
 {
     /* What retry and the exit codes rest on. */
     static const struct {
@@ -38,18 +37,16 @@ err_class_documented_codes_keep_their_class(void **state)
         {ERR_CANCELLED, ERR_CLASS_DEADLINE},  {ERR_BUG, ERR_CLASS_BUG},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         assert_int_equal(err_class(-cases[i].code), cases[i].class);
     }
 }
 
 static void
-err_class_unknown_code_is_bug(void **state)
+err_class_unknown_code_is_bug(void **)
 {
     static const int codes[] = {1, ERR_DENIED, INT_MAX, -ERR_CODE_END, -1000, INT_MIN};
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(codes); i++) {
         assert_int_equal(err_class(codes[i]), ERR_CLASS_BUG);
         assert_string_equal(err_text(codes[i]), err_text(-ERR_BUG));
@@ -57,26 +54,24 @@ err_class_unknown_code_is_bug(void **state)
 }
 
 static void
-err_set_clears_what_was_known(void **state)
+err_set_clears_what_was_known(void **)
 {
     struct err e = {.aws_code = "Old", .request_id = "old", .action = "ec2:Old"};
 
-    (void)state;
     assert_int_equal(err_set(&e, ERR_CONNECT, "host \"%s\": %d", "h", 7), -ERR_CONNECT);
     assert_int_equal(e.code, -ERR_CONNECT);
     assert_string_equal(e.text, "host \"h\": 7");
     assert_string_equal(e.aws_code, "");
     assert_string_equal(e.request_id, "");
     assert_string_equal(e.action, "");
-    assert_int_equal(err_set(NULL, ERR_TLS, "%s", "text"), -ERR_TLS);
+    assert_int_equal(err_set(nullptr, ERR_TLS, "%s", "text"), -ERR_TLS);
 }
 
 static void
-err_texts_are_one_line(void **state)
+err_texts_are_one_line(void **)
 {
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     (void)err_set(&e, ERR_PARAM, "%s", "a\nb\x01\x7f\xe3\x81\x82");
     assert_string_equal(e.text, "a b  <U+3042>");
     (void)err_prefix(&e, "%s", "c\r\nd");
@@ -84,11 +79,10 @@ err_texts_are_one_line(void **state)
 }
 
 static void
-err_texts_have_no_password_of_a_url(void **state)
+err_texts_have_no_password_of_a_url(void **)
 {
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     (void)err_set(&e, ERR_PROXY, "%s", "http://host:80/ for a@b");
     (void)err_add_detail(&e, "%s", "bad 'http://svc:p@ss/word@proxy:3128'");
     (void)err_prefix(&e, "%s", "postgresql://app:word@db");
@@ -97,7 +91,7 @@ err_texts_have_no_password_of_a_url(void **state)
 }
 
 static void
-err_texts_are_ascii(void **state)
+err_texts_are_ascii(void **)
 {
     static const struct {
         const char *text;
@@ -118,9 +112,8 @@ err_texts_are_ascii(void **state)
          "31m nel \xc2\x85 nbsp \xc2\xa0",
          "csi  31m nel   nbsp <U+00A0>"},
     };
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         (void)err_set(&e, ERR_PARAM, "%s", cases[i].text);
         assert_string_equal(e.text, cases[i].expected);
@@ -131,24 +124,22 @@ err_texts_are_ascii(void **state)
 }
 
 static void
-err_of_has_the_text_of_its_code(void **state)
+err_of_has_the_text_of_its_code(void **)
 {
     struct err e = {.advice = "old"};
 
-    (void)state;
     assert_int_equal(err_of(&e, -ERR_CANCELLED), -ERR_CANCELLED);
     assert_int_equal(e.code, -ERR_CANCELLED);
     assert_string_equal(e.text, "ended by a signal");
     assert_string_equal(e.advice, "");
-    assert_int_equal(err_of(NULL, -ERR_TOO_BIG), -ERR_TOO_BIG);
+    assert_int_equal(err_of(nullptr, -ERR_TOO_BIG), -ERR_TOO_BIG);
 }
 
 static void
-err_advise_is_one_line_beside_the_text(void **state)
+err_advise_is_one_line_beside_the_text(void **)
 {
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     (void)err_set(&e, ERR_DENIED, "not allowed");
     assert_int_equal(err_advise(&e, "allow\n%s", "it"), -ERR_DENIED);
     (void)err_prefix(&e, "rtb-1");
@@ -159,11 +150,10 @@ err_advise_is_one_line_beside_the_text(void **state)
 }
 
 static void
-err_prefix_goes_before_and_keeps_the_rest(void **state)
+err_prefix_goes_before_and_keeps_the_rest(void **)
 {
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     (void)err_set(&e, ERR_DENIED, "not allowed");
     (void)snprintf(e.aws_code, sizeof(e.aws_code), "UnauthorizedOperation");
     assert_int_equal(err_prefix(&e, "rtb-%d", 1), -ERR_DENIED);
@@ -173,12 +163,11 @@ err_prefix_goes_before_and_keeps_the_rest(void **state)
 }
 
 static void
-err_long_texts_are_cut(void **state)
+err_long_texts_are_cut(void **)
 {
     char text[2 * ERR_TEXT_MAX];
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     memset(text, 'x', sizeof(text) - 1);
     text[sizeof(text) - 1] = '\0';
     (void)err_set(&e, ERR_DENIED, "%s", text);
@@ -209,5 +198,5 @@ main(void)
         cmocka_unit_test(err_long_texts_are_cut),
     };
 
-    return cmocka_run_group_tests_name("error", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("error", tests, nullptr, nullptr);
 }

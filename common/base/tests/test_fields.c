@@ -4,7 +4,7 @@
 #include "base/fields.h"
 
 static void
-fields_next_line_words_of_a_line(void **state)
+fields_next_line_words_of_a_line(void **)
 {
     static const struct {
         const char *text;
@@ -15,21 +15,20 @@ fields_next_line_words_of_a_line(void **state)
         {"a\n", 1, "a", "a"},
         {"a - c\nnext", 3, "a", "c"},
         {"a b c d -\n", 5, "a", ""},
-        {"", 0, NULL, NULL},
-        {"\n", 0, NULL, NULL},
-        {"a", 0, NULL, NULL},
-        {"a b", 0, NULL, NULL},
-        {"a  b\n", 0, NULL, NULL},
-        {"a \n", 0, NULL, NULL},
-        {" a\n", 0, NULL, NULL},
-        {"a b c d e f\n", 0, NULL, NULL},
+        {"", 0, nullptr, nullptr},
+        {"\n", 0, nullptr, nullptr},
+        {"a", 0, nullptr, nullptr},
+        {"a b", 0, nullptr, nullptr},
+        {"a  b\n", 0, nullptr, nullptr},
+        {"a \n", 0, nullptr, nullptr},
+        {" a\n", 0, nullptr, nullptr},
+        {"a b c d e f\n", 0, nullptr, nullptr},
         {"xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx"
          "xxxxx"
          "xx\n",
-         0, NULL, NULL},
+         0, nullptr, nullptr},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         char f[FIELDS_MAX][FIELD_MAX];
         const char *rest = cases[i].text;
@@ -52,5 +51,5 @@ main(void)
         cmocka_unit_test(fields_next_line_words_of_a_line),
     };
 
-    return cmocka_run_group_tests_name("fields", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("fields", tests, nullptr, nullptr);
 }

@@ -15,7 +15,7 @@ parse(const char *text, size_t len, struct json_object **ret, struct err *e)
 }
 
 static void
-json_parse_good_texts_accepted(void **state)
+json_parse_good_texts_accepted(void **)
 {
     static const char *const texts[] = {
         "{}",
@@ -25,10 +25,9 @@ json_parse_good_texts_accepted(void **state)
         "{\"a\":\"\\u6771\\u4eac\"}",
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(texts); i++) {
-        struct json_object *j = NULL;
-        struct err e = {0};
+        struct json_object *j = nullptr;
+        struct err e = {};
 
         print_message("  %s\n", texts[i]);
         assert_int_equal(parse(texts[i], strlen(texts[i]), &j, &e), 0);
@@ -38,7 +37,7 @@ json_parse_good_texts_accepted(void **state)
 }
 
 static void
-json_parse_bad_texts_refused_untouched(void **state)
+json_parse_bad_texts_refused_untouched(void **)
 {
     static const struct {
         const char *name;
@@ -65,10 +64,9 @@ json_parse_bad_texts_refused_untouched(void **state)
     };
     static const char untouched;
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct json_object *j = (struct json_object *)(uintptr_t)&untouched;
-        struct err e = {0};
+        struct err e = {};
         size_t len = cases[i].len > 0 ? cases[i].len : strlen(cases[i].text);
 
         print_message("  %s\n", cases[i].name);
@@ -80,32 +78,30 @@ json_parse_bad_texts_refused_untouched(void **state)
 }
 
 static void
-json_parse_nesting_bomb_refused(void **state)
+json_parse_nesting_bomb_refused(void **)
 {
     size_t len = 1024 * 1024;
     OCF_FREE char *bomb = malloc(len);
-    struct json_object *j = NULL;
+    struct json_object *j = nullptr;
 
-    (void)state;
     assert_non_null(bomb);
     for (size_t i = 0; i + 4 < len; i += 5) {
         memcpy(bomb + i, "{\"a\":", 5);
     }
-    assert_int_equal(json_parse(bomb, len - len % 5, JSON_OBJECT, &j, NULL), -ERR_MALFORMED);
+    assert_int_equal(json_parse(bomb, len - len % 5, JSON_OBJECT, &j, nullptr), -ERR_MALFORMED);
     assert_null(j);
 }
 
 static void
-json_string_by_key_only_strings(void **state)
+json_string_by_key_only_strings(void **)
 {
     static const char text[] =
         "{\"Code\":\"Success\",\"empty\":\"\",\"n\":5,\"null\":null,\"yes\":true,"
         "\"list\":[\"x\"],\"inner\":{\"Code\":\"no\"},\"esc\":\"a\\u0041\\n\\\"\","
         "\"twice\":\"first\",\"twice\":\"last\"}";
-    OCF_JSON struct json_object *j = NULL;
+    OCF_JSON struct json_object *j = nullptr;
 
-    (void)state;
-    assert_int_equal(json_parse(text, strlen(text), JSON_OBJECT, &j, NULL), 0);
+    assert_int_equal(json_parse(text, strlen(text), JSON_OBJECT, &j, nullptr), 0);
     assert_string_equal(json_string(j, "Code"), "Success");
     assert_string_equal(json_string(j, "empty"), "");
     assert_string_equal(json_string(j, "esc"), "aA\n\"");
@@ -120,10 +116,9 @@ json_string_by_key_only_strings(void **state)
 }
 
 static void
-json_done_null_is_fine(void **state)
+json_done_null_is_fine(void **)
 {
-    (void)state;
-    json_done(&(struct json_object *){NULL});
+    json_done(&(struct json_object *){nullptr});
 }
 
 int
@@ -137,5 +132,5 @@ main(void)
         cmocka_unit_test(json_done_null_is_fine),
     };
 
-    return cmocka_run_group_tests_name("json", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("json", tests, nullptr, nullptr);
 }

@@ -8,11 +8,10 @@
 static char path[] = "/tmp/log-XXXXXX";
 
 static int
-setup(void **state)
+setup(void **)
 {
     int fd = mkstemp(path);
 
-    (void)state;
     log_open("route-table-vip(vip)");
     return fd >= 0 && close(fd) == 0 && setenv("PCMK_logfile", path, 1) == 0 &&
                    setenv("PCMK_debug", "0", 1) == 0
@@ -21,9 +20,8 @@ setup(void **state)
 }
 
 static int
-teardown(void **state)
+teardown(void **)
 {
-    (void)state;
     (void)unlink(path);
     memcpy(path + sizeof(path) - 7, "XXXXXX", 6);
     return 0;
@@ -47,12 +45,11 @@ written(void)
 
 /* The form of Pacemaker 2.1 and 3.0, which tools for this log can read. */
 static void
-message_has_the_form_of_pacemakers_own(void **state)
+message_has_the_form_of_pacemakers_own(void **)
 {
     char expected[256];
     regex_t form;
 
-    (void)state;
     log_warning("two\nlines of %d", 7);
     (void)snprintf(expected, sizeof(expected),
                    "^[A-Z][a-z]{2} [0-9]{2} [0-9:]{8}\\.[0-9]{3} [^ ]+ "
@@ -60,14 +57,13 @@ message_has_the_form_of_pacemakers_own(void **state)
                    "\\(message_has_the_form_of_pacemakers_own\\) \twarning: two lines of 7\n$",
                    getpid());
     assert_int_equal(regcomp(&form, expected, REG_EXTENDED | REG_NOSUB), 0);
-    assert_int_equal(regexec(&form, written(), 0, NULL, 0), 0);
+    assert_int_equal(regexec(&form, written(), 0, nullptr, 0), 0);
     regfree(&form);
 }
 
 static void
-debug_messages_only_when_pacemaker_logs_them(void **state)
+debug_messages_only_when_pacemaker_logs_them(void **)
 {
-    (void)state;
     log_debug("first");
     assert_string_equal(written(), "");
     assert_int_equal(setenv("PCMK_debug", "yes", 1), 0);
@@ -77,9 +73,8 @@ debug_messages_only_when_pacemaker_logs_them(void **state)
 
 /* Pacemaker creates the file with an owner that its daemons need; an agent runs as root. */
 static void
-absent_file_is_not_created(void **state)
+absent_file_is_not_created(void **)
 {
-    (void)state;
     assert_int_equal(unlink(path), 0);
     log_error("lost");
     assert_int_equal(access(path, F_OK), -1);
@@ -101,5 +96,5 @@ main(void)
         TEST(absent_file_is_not_created),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -7,7 +7,7 @@
 #include <crm/services.h>
 #include <sys/wait.h>
 
-#define NOT_CHOSEN (-1)
+constexpr int NOT_CHOSEN = -1;
 
 /* Let an allocation fail in a child. Returns its exit code, and what it has printed. */
 static int
@@ -24,7 +24,7 @@ run_out_of_memory(int chosen, char *printed, size_t size)
         if (chosen != NOT_CHOSEN) {
             no_memory_exits_with(chosen);
         }
-        (void)must_have(NULL);
+        (void)must_have(nullptr);
         _exit(PCMK_OCF_NOT_RUNNING);
     }
     (void)close(fds[1]);
@@ -36,7 +36,7 @@ run_out_of_memory(int chosen, char *printed, size_t size)
 }
 
 static void
-failed_allocation_ends_with_chosen_code_and_a_reason(void **state)
+failed_allocation_ends_with_chosen_code_and_a_reason(void **)
 {
     static const struct {
         int chosen;
@@ -47,7 +47,6 @@ failed_allocation_ends_with_chosen_code_and_a_reason(void **state)
         {PCMK_OCF_OK, PCMK_OCF_OK},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         char printed[128] = "";
 
@@ -60,14 +59,13 @@ failed_allocation_ends_with_chosen_code_and_a_reason(void **state)
 }
 
 static void
-new_gives_zeroed_items_and_never_null(void **state)
+new_gives_zeroed_items_and_never_null(void **)
 {
     OCF_FREE int *none = NEW(int, 0);
     OCF_FREE int *three = NEW(int, 3);
 
-    (void)state;
     assert_non_null(none);
-    assert_memory_equal(three, (int[3]){0}, sizeof(int[3]));
+    assert_memory_equal(three, (int[3]){}, sizeof(int[3]));
 }
 
 int
@@ -78,5 +76,5 @@ main(void)
         cmocka_unit_test(new_gives_zeroed_items_and_never_null),
     };
 
-    return cmocka_run_group_tests_name("memory", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("memory", tests, nullptr, nullptr);
 }

@@ -26,7 +26,7 @@ static int b0;
 static struct addr
 address(const char *text)
 {
-    struct addr a = {0};
+    struct addr a = {};
 
     assert_true(addr_parse(text, &a));
     return a;
@@ -36,7 +36,7 @@ static void
 put_name_and_mac(struct nlmsghdr *h, const char *name, const char *mac)
 {
     mnl_attr_put_strz(h, IFLA_IFNAME, name);
-    if (mac != NULL) {
+    if (mac != nullptr) {
         mnl_attr_put(h, IFLA_ADDRESS, sizeof(struct ether_addr), ether_aton(mac));
     }
 }
@@ -47,8 +47,8 @@ add_link(const char *kind, const char *name, const char *mac, uint16_t vlan_id)
 {
     struct ifinfomsg none = {.ifi_family = AF_UNSPEC};
     OCF_NETLINK struct netlink n;
-    struct nlattr *info = NULL;
-    struct nlattr *data = NULL;
+    struct nlattr *info = nullptr;
+    struct nlattr *data = nullptr;
 
     netlink_init(&n, RTM_NEWLINK, CREATE, &none, sizeof(none));
     put_name_and_mac(n.request, name, mac);
@@ -97,7 +97,7 @@ static int
 change_address(uint16_t type, const struct address *a)
 {
     struct addr local = address(a->local);
-    struct addr peer = a->peer == NULL ? local : address(a->peer);
+    struct addr peer = a->peer == nullptr ? local : address(a->peer);
     struct ifaddrmsg info = {.ifa_family = (uint8_t)local.family,
                              .ifa_index = (uint32_t)a->index,
                              .ifa_prefixlen = a->prefix_len,
@@ -120,11 +120,10 @@ add_with_prefix(const char *text, int index, uint8_t prefix_len)
 }
 
 static int
-enter(void **state)
+enter(void **)
 {
     int lo = 0;
 
-    (void)state;
     if (!harness_unshare(CLONE_NEWNET)) {
         return 0;
     }
@@ -153,16 +152,16 @@ static int
 has(const char *text, int index)
 {
     struct addr a = address(text);
-    struct err e = {0};
+    struct err e = {};
 
-    return netif_has_addr(&a, index, NULL, &e);
+    return netif_has_addr(&a, index, nullptr, &e);
 }
 
 static void
 add(const char *text, int index, const char *label)
 {
     struct addr a = address(text);
-    struct err e = {0};
+    struct err e = {};
 
     assert_int_equal(netif_add_addr(&a, index, label, &e), 0);
 }
@@ -171,19 +170,18 @@ static void
 del(const char *text)
 {
     struct addr a = address(text);
-    struct err e = {0};
+    struct err e = {};
 
     assert_int_equal(netif_del_addr(&a, &e), 0);
     assert_int_equal(has(text, 0), 0);
 }
 
 static void
-netif_known_name_or_mac_fills_link(void **state)
+netif_known_name_or_mac_fills_link(void **)
 {
-    struct netif_link link = {0};
-    struct err e = {0};
+    struct netif_link link = {};
+    struct err e = {};
 
-    (void)state;
     need_net();
     assert_int_equal(netif_by_name("a0", &link, &e), 0);
     assert_int_equal(link.index, a0);
@@ -196,16 +194,15 @@ netif_known_name_or_mac_fills_link(void **state)
 
 /* Newer systems name an interface eth0 and ens5 at the same time. */
 static void
-netif_by_name_alternative_name_finds(void **state)
+netif_by_name_alternative_name_finds(void **)
 {
     static const char longest[] = "a-name-that-is-longer-than-the-15-characters-of-a-first-name";
     struct ifinfomsg info = {.ifi_index = b0};
-    struct netif_link link = {0};
-    struct nlattr *list = NULL;
-    OCF_NETLINK struct netlink n = {0};
-    struct err e = {0};
+    struct netif_link link = {};
+    struct nlattr *list = nullptr;
+    OCF_NETLINK struct netlink n = {};
+    struct err e = {};
 
-    (void)state;
     need_net();
     netlink_init(&n, RTM_NEWLINKPROP, CREATE, &info, sizeof(info));
     list = mnl_attr_nest_start(n.request, IFLA_PROP_LIST);
@@ -222,16 +219,15 @@ netif_by_name_alternative_name_finds(void **state)
 }
 
 static void
-netif_by_name_unknown_names_the_links(void **state)
+netif_by_name_unknown_names_the_links(void **)
 {
     static const char *const similar[] = {"", "a", "a00", "A0", "a0 "};
     struct netif_link link = {.index = 99};
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     need_net();
     for (size_t i = 0; i < ARRAY_LEN(similar); i++) {
-        assert_int_equal(netif_by_name(similar[i], &link, NULL), -ERR_NO_LINK);
+        assert_int_equal(netif_by_name(similar[i], &link, nullptr), -ERR_NO_LINK);
     }
     assert_int_equal(netif_by_name("eth9", &link, &e), -ERR_NO_LINK);
     assert_int_equal(link.index, 99);
@@ -242,7 +238,7 @@ netif_by_name_unknown_names_the_links(void **state)
 }
 
 static void
-netif_by_mac_unknown_or_malformed_is_no_link(void **state)
+netif_by_mac_unknown_or_malformed_is_no_link(void **)
 {
     static const char *const macs[] = {"",
                                        "02",
@@ -251,10 +247,9 @@ netif_by_mac_unknown_or_malformed_is_no_link(void **state)
                                        "02:00:00:00:00:0a:",
                                        "02-00-00-00-00-0a",
                                        "02000000000a"};
-    struct netif_link link = {0};
-    struct err e = {0};
+    struct netif_link link = {};
+    struct err e = {};
 
-    (void)state;
     need_net();
     for (size_t i = 0; i < ARRAY_LEN(macs); i++) {
         assert_int_equal(netif_by_mac(macs[i], &link, &e), -ERR_NO_LINK);
@@ -264,32 +259,30 @@ netif_by_mac_unknown_or_malformed_is_no_link(void **state)
 }
 
 static void
-netif_by_mac_vlans_on_it_finds_lower(void **state)
+netif_by_mac_vlans_on_it_finds_lower(void **)
 {
-    struct netif_link link = {0};
+    struct netif_link link = {};
     int error = 0;
 
-    (void)state;
     need_net();
-    error = add_link("vlan", "a0.7", NULL, 7);
+    error = add_link("vlan", "a0.7", nullptr, 7);
     if (error != 0) {
         skip_because("no VLANs in this kernel: %s", strerror(error));
     }
-    assert_int_equal(add_link("vlan", "a0.8", NULL, 8), 0);
-    assert_int_equal(netif_by_mac(MAC_A, &link, NULL), 0);
+    assert_int_equal(add_link("vlan", "a0.8", nullptr, 8), 0);
+    assert_int_equal(netif_by_mac(MAC_A, &link, nullptr), 0);
     assert_string_equal(link.name, "a0");
     assert_int_equal(change_link(RTM_DELLINK, (int)if_nametoindex("a0.7"), false, 0), 0);
     assert_int_equal(change_link(RTM_DELLINK, (int)if_nametoindex("a0.8"), false, 0), 0);
 }
 
 static void
-netif_by_mac_bridge_over_it_finds_port(void **state)
+netif_by_mac_bridge_over_it_finds_port(void **)
 {
-    struct netif_link link = {0};
+    struct netif_link link = {};
     int error = 0;
     int bridge = 0;
 
-    (void)state;
     need_net();
     error = add_link("bridge", "br0", MAC_A, 0);
     if (error != 0) {
@@ -297,20 +290,19 @@ netif_by_mac_bridge_over_it_finds_port(void **state)
     }
     bridge = (int)if_nametoindex("br0");
     assert_int_equal(change_link(RTM_SETLINK, a0, true, bridge), 0);
-    assert_int_equal(netif_by_mac(MAC_A, &link, NULL), 0);
+    assert_int_equal(netif_by_mac(MAC_A, &link, nullptr), 0);
     assert_string_equal(link.name, "a0");
     assert_int_equal(change_link(RTM_SETLINK, a0, true, 0), 0);
     assert_int_equal(change_link(RTM_DELLINK, bridge, false, 0), 0);
 }
 
 static void
-netif_absent_address_is_not_found_and_can_be_removed(void **state)
+netif_absent_address_is_not_found_and_can_be_removed(void **)
 {
     struct addr a = address("10.1.0.10");
     struct netif_hit hit = {.index = 99};
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     need_net();
     assert_int_equal(netif_has_addr(&a, 0, &hit, &e), 0);
     assert_int_equal(hit.index, 99);
@@ -320,12 +312,11 @@ netif_absent_address_is_not_found_and_can_be_removed(void **state)
 }
 
 static void
-netif_has_addr_compares_exactly(void **state)
+netif_has_addr_compares_exactly(void **)
 {
-    (void)state;
     need_net();
-    add("10.1.0.100", a0, NULL);
-    add("2001:db8::10", a0, NULL);
+    add("10.1.0.100", a0, nullptr);
+    add("2001:db8::10", a0, nullptr);
     assert_int_equal(has("10.1.0.100", 0), 1);
     assert_int_equal(has("10.1.0.10", 0), 0);
     assert_int_equal(has("10.1.0.1", 0), 0);
@@ -339,15 +330,14 @@ netif_has_addr_compares_exactly(void **state)
 }
 
 static void
-netif_has_addr_other_link_depends_on_index(void **state)
+netif_has_addr_other_link_depends_on_index(void **)
 {
     struct addr a = address("10.1.0.10");
-    struct netif_hit hit = {0};
-    struct err e = {0};
+    struct netif_hit hit = {};
+    struct err e = {};
 
-    (void)state;
     need_net();
-    add("10.1.0.10", b0, NULL);
+    add("10.1.0.10", b0, nullptr);
     assert_int_equal(has("10.1.0.10", a0), 0);
     assert_int_equal(has("10.1.0.10", 12345), 0);
     assert_int_equal(netif_has_addr(&a, 0, &hit, &e), 1);
@@ -357,11 +347,10 @@ netif_has_addr_other_link_depends_on_index(void **state)
 }
 
 static void
-netif_has_addr_peer_is_not_ours(void **state)
+netif_has_addr_peer_is_not_ours(void **)
 {
     struct address p = {.local = "192.0.2.1", .peer = "192.0.2.2", .index = a0, .prefix_len = 32};
 
-    (void)state;
     need_net();
     p.index = a0;
     assert_int_equal(change_address(RTM_NEWADDR, &p), 0);
@@ -371,36 +360,34 @@ netif_has_addr_peer_is_not_ours(void **state)
 }
 
 static void
-netif_has_addr_tentative_is_absent_and_add_mends_it(void **state)
+netif_has_addr_tentative_is_absent_and_add_mends_it(void **)
 {
     struct address t = {.local = "2001:db8::77", .index = a0, .prefix_len = 64};
 
-    (void)state;
     need_net();
     /* Without a carrier, duplicate address detection does not begin: tentative for good. */
     assert_int_equal(change_link(RTM_SETLINK, b0, false, 0), 0);
     assert_int_equal(change_address(RTM_NEWADDR, &t), 0);
     assert_int_equal(has("2001:db8::77", 0), 0);
-    add("2001:db8::77", a0, NULL);
+    add("2001:db8::77", a0, nullptr);
     assert_int_equal(has("2001:db8::77", a0), 1);
     assert_int_equal(change_link(RTM_SETLINK, b0, true, 0), 0);
     del("2001:db8::77");
 }
 
 static void
-netif_has_addr_many_addresses_reads_all_chunks(void **state)
+netif_has_addr_many_addresses_reads_all_chunks(void **)
 {
     char text[32];
-    struct netif_hit hit = {0};
+    struct netif_hit hit = {};
     struct addr last = address("10.9.7.207");
 
-    (void)state;
     need_net();
     for (int i = 0; i < 2000; i++) {
         (void)snprintf(text, sizeof(text), "10.9.%d.%d", i / 256, i % 256);
         add_with_prefix(text, a0, 32);
     }
-    assert_int_equal(netif_has_addr(&last, 0, &hit, NULL), 1);
+    assert_int_equal(netif_has_addr(&last, 0, &hit, nullptr), 1);
     assert_int_equal(has("10.9.7.208", 0), 0);
     for (int i = 0; i < 2000; i++) {
         (void)snprintf(text, sizeof(text), "10.9.%d.%d", i / 256, i % 256);
@@ -412,14 +399,13 @@ netif_has_addr_many_addresses_reads_all_chunks(void **state)
 }
 
 static void
-netif_add_addr_twice_is_success(void **state)
+netif_add_addr_twice_is_success(void **)
 {
-    (void)state;
     need_net();
-    add("10.1.0.10", a0, NULL);
-    add("10.1.0.10", a0, NULL);
-    add("2001:db8::1", a0, NULL);
-    add("2001:db8::1", a0, NULL);
+    add("10.1.0.10", a0, nullptr);
+    add("10.1.0.10", a0, nullptr);
+    add("2001:db8::1", a0, nullptr);
+    add("2001:db8::1", a0, nullptr);
     del("10.1.0.10");
     del("2001:db8::1");
 }
@@ -442,9 +428,8 @@ label_has_address(const char *label, const char *text)
 }
 
 static void
-netif_add_addr_label_is_set(void **state)
+netif_add_addr_label_is_set(void **)
 {
-    (void)state;
     need_net();
     add("10.1.0.10", a0, "a0:vip");
     assert_true(label_has_address("a0:vip", "10.1.0.10"));
@@ -452,12 +437,11 @@ netif_add_addr_label_is_set(void **state)
 }
 
 static void
-netif_add_addr_long_label_refused(void **state)
+netif_add_addr_long_label_refused(void **)
 {
     struct addr a = address("10.1.0.10");
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     need_net();
     assert_int_equal(netif_add_addr(&a, a0, "a0:6789012345678", &e), -ERR_BUG);
     assert_int_equal(has("10.1.0.10", 0), 0);
@@ -466,18 +450,17 @@ netif_add_addr_long_label_refused(void **state)
 }
 
 static void
-netif_add_addr_v6_is_usable_at_once_but_no_source(void **state)
+netif_add_addr_v6_is_usable_at_once_but_no_source(void **)
 {
     struct sockaddr_in6 there = {.sin6_family = AF_INET6, .sin6_port = 9};
-    struct sockaddr_in6 here = {0};
+    struct sockaddr_in6 here = {};
     socklen_t len = sizeof(here);
     struct addr own = address("2001:db8::5");
     struct addr peer = address("2001:db8::6");
     int fd = -1;
 
-    (void)state;
     need_net();
-    add("2001:db8::1", a0, NULL);
+    add("2001:db8::1", a0, nullptr);
     assert_int_equal(has("2001:db8::1", a0), 1);
     add_with_prefix("2001:db8::5", a0, 64);
     fd = socket(AF_INET6, SOCK_DGRAM | SOCK_CLOEXEC, 0);
@@ -491,43 +474,40 @@ netif_add_addr_v6_is_usable_at_once_but_no_source(void **state)
 }
 
 static void
-netif_add_addr_no_such_link_tells(void **state)
+netif_add_addr_no_such_link_tells(void **)
 {
     struct addr a = address("10.1.0.10");
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     need_net();
-    assert_int_equal(netif_add_addr(&a, 12345, NULL, &e), -ERR_SYSTEM);
+    assert_int_equal(netif_add_addr(&a, 12345, nullptr, &e), -ERR_SYSTEM);
     assert_non_null(strstr(e.text, "10.1.0.10"));
     assert_non_null(strstr(e.text, "12345"));
     assert_non_null(strstr(e.text, strerror(ENODEV)));
 }
 
 static void
-netif_add_addr_v6_switched_off_says_so(void **state)
+netif_add_addr_v6_switched_off_says_so(void **)
 {
     struct addr a = address("2001:db8::1");
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     need_net();
     if (!harness_write("/proc/sys/net/ipv6/conf/a0/disable_ipv6", "1")) {
         skip_because("cannot switch IPv6 off: %s", strerror(errno));
     }
-    assert_int_equal(netif_add_addr(&a, a0, NULL, &e), -ERR_SYSTEM);
+    assert_int_equal(netif_add_addr(&a, a0, nullptr, &e), -ERR_SYSTEM);
     assert_non_null(strstr(e.text, "disable_ipv6"));
     assert_non_null(strstr(e.text, "\"a0\""));
     assert_true(harness_write("/proc/sys/net/ipv6/conf/a0/disable_ipv6", "0"));
 }
 
 static void
-netif_del_addr_on_two_links_with_other_prefixes_removes_all(void **state)
+netif_del_addr_on_two_links_with_other_prefixes_removes_all(void **)
 {
-    (void)state;
     need_net();
-    add("10.1.0.10", a0, NULL);
-    add("10.1.0.11", a0, NULL);
+    add("10.1.0.10", a0, nullptr);
+    add("10.1.0.11", a0, nullptr);
     add_with_prefix("10.1.0.10", a0, 24);
     add_with_prefix("10.1.0.10", b0, 16);
     del("10.1.0.10");
@@ -536,11 +516,10 @@ netif_del_addr_on_two_links_with_other_prefixes_removes_all(void **state)
 }
 
 static void
-netif_del_addr_v6_tentative_removes(void **state)
+netif_del_addr_v6_tentative_removes(void **)
 {
     struct address t = {.local = "2001:db8::77", .index = a0, .prefix_len = 64};
 
-    (void)state;
     need_net();
     assert_int_equal(change_link(RTM_SETLINK, b0, false, 0), 0);
     assert_int_equal(change_address(RTM_NEWADDR, &t), 0);
@@ -554,7 +533,7 @@ static void
 add_route(const char *network, int index, uint8_t table)
 {
     struct rtmsg route = {.rtm_family = AF_INET,
-                          .rtm_dst_len = network == NULL ? 0 : 24,
+                          .rtm_dst_len = network == nullptr ? 0 : 24,
                           .rtm_table = table,
                           .rtm_scope = RT_SCOPE_LINK,
                           .rtm_type = RTN_UNICAST};
@@ -562,7 +541,7 @@ add_route(const char *network, int index, uint8_t table)
 
     netlink_init(&n, RTM_NEWROUTE, CREATE, &route, sizeof(route));
     mnl_attr_put_u32(n.request, RTA_OIF, (uint32_t)index);
-    if (network != NULL) {
+    if (network != nullptr) {
         mnl_attr_put(n.request, RTA_DST, 4, address(network).ip.bytes);
     }
     assert_int_equal(netlink_send(&n), 0);
@@ -573,13 +552,13 @@ static void
 add_rule(const char *network, uint8_t table)
 {
     struct fib_rule_hdr rule = {.family = AF_INET,
-                                .src_len = network == NULL ? 0 : 24,
+                                .src_len = network == nullptr ? 0 : 24,
                                 .table = table,
                                 .action = FR_ACT_TO_TBL};
     OCF_NETLINK struct netlink n;
 
     netlink_init(&n, RTM_NEWRULE, CREATE, &rule, sizeof(rule));
-    if (network == NULL) {
+    if (network == nullptr) {
         mnl_attr_put_u32(n.request, FRA_FWMARK, 1);
     } else {
         mnl_attr_put(n.request, FRA_SRC, 4, address(network).ip.bytes);
@@ -594,7 +573,7 @@ assert_replies(const char *source, int index, enum routing_share share, const ch
     struct addr a = address(source);
     struct routing_replies r;
 
-    assert_int_equal(routing_find_replies(&a, index, &r, NULL), 0);
+    assert_int_equal(routing_find_replies(&a, index, &r, nullptr), 0);
     assert_int_equal(r.share, share);
     if (share != ROUTING_ALL) {
         assert_string_equal(r.other, other);
@@ -603,51 +582,49 @@ assert_replies(const char *source, int index, enum routing_share share, const ch
 }
 
 static void
-routing_find_replies_follows_rules_and_tables(void **state)
+routing_find_replies_follows_rules_and_tables(void **)
 {
     struct addr vip = address("10.1.0.10");
     int third = 0;
 
-    (void)state;
     need_net();
     third = (int)if_nametoindex("lo"); /* an interface that no route leads through */
-    assert_int_equal(netif_add_addr(&vip, a0, NULL, NULL), 0);
+    assert_int_equal(netif_add_addr(&vip, a0, nullptr, nullptr), 0);
     assert_replies("10.1.0.10", third, ROUTING_NONE, "", 0);
     add_route("10.9.0.0", a0, RT_TABLE_MAIN);
     assert_replies("10.1.0.10", a0, ROUTING_ALL, "", 0); /* there is no default route */
-    add_route(NULL, b0, RT_TABLE_MAIN);
+    add_route(nullptr, b0, RT_TABLE_MAIN);
     assert_replies("10.1.0.10", b0, ROUTING_ALL, "", 0);
     assert_replies("10.1.0.10", a0, ROUTING_SOME, "b0", 0);
     add_rule("10.1.0.0", 7);
     assert_replies("10.1.0.10", a0, ROUTING_SOME, "b0", 7); /* the table is empty */
     assert_replies("10.1.0.11", a0, ROUTING_ALL, "", 0);    /* the host lacks this address */
     assert_replies("10.1.1.10", third, ROUTING_NONE, "b0", 0);
-    add_route(NULL, a0, 7);
+    add_route(nullptr, a0, 7);
     assert_replies("10.1.0.10", a0, ROUTING_ALL, "", 0);
     assert_replies("10.1.0.10", b0, ROUTING_NONE, "a0", 7);
-    add_rule(NULL, 8);
+    add_rule(nullptr, 8);
     assert_replies("10.1.0.10", b0, ROUTING_SOME, "a0", 7);
     del("10.1.0.10");
 }
 
 static void
-netif_no_descriptor_left_fails(void **state)
+netif_no_descriptor_left_fails(void **)
 {
     struct addr a = address("10.1.0.10");
-    struct netif_link link = {0};
+    struct netif_link link = {};
     struct rlimit old;
-    struct rlimit none = {0};
-    struct err e[4] = {0};
+    struct rlimit none = {};
+    struct err e[4] = {};
     int rc[4];
 
-    (void)state;
     need_net();
     assert_int_equal(getrlimit(RLIMIT_NOFILE, &old), 0);
     none.rlim_max = old.rlim_max;
     assert_int_equal(setrlimit(RLIMIT_NOFILE, &none), 0);
     rc[0] = netif_by_name("a0", &link, &e[0]);
-    rc[1] = netif_has_addr(&a, 0, NULL, &e[1]);
-    rc[2] = netif_add_addr(&a, a0, NULL, &e[2]);
+    rc[1] = netif_has_addr(&a, 0, nullptr, &e[1]);
+    rc[2] = netif_add_addr(&a, a0, nullptr, &e[2]);
     rc[3] = netif_del_addr(&a, &e[3]);
     assert_int_equal(setrlimit(RLIMIT_NOFILE, &old), 0);
     for (size_t i = 0; i < ARRAY_LEN(rc); i++) {
@@ -684,5 +661,5 @@ main(void)
         cmocka_unit_test(netif_no_descriptor_left_fails),
     };
 
-    return cmocka_run_group_tests_name("netif", tests, enter, NULL);
+    return cmocka_run_group_tests_name("netif", tests, enter, nullptr);
 }

@@ -19,7 +19,7 @@
 struct answer {
     int error;
     size_t len;
-    _Alignas(struct nlmsghdr) char data[32768];
+    alignas(struct nlmsghdr) char data[32768];
 };
 
 /* The script is read from `next` on; when `cycle` is set, from the start again at its end. */
@@ -32,11 +32,10 @@ static bool cycle;
 static unsigned requests[RTM_MAX];
 
 ssize_t
-mnl_socket_sendto(const struct mnl_socket *socket, const void *data, size_t len)
+mnl_socket_sendto(const struct mnl_socket *, const void *data, size_t len)
 {
     const struct nlmsghdr *h = data;
 
-    (void)socket;
     assert_true(mnl_nlmsg_ok(h, (int)len));
     assert_true(h->nlmsg_type < RTM_MAX);
     requests[h->nlmsg_type]++;
@@ -73,9 +72,8 @@ mnl_socket_recvfrom(const struct mnl_socket *socket, void *data, size_t size)
 }
 
 static int
-setup(void **state)
+setup(void **)
 {
-    (void)state;
     memset(script, 0, sizeof(script));
     memset(requests, 0, sizeof(requests));
     script_len = 0;
@@ -162,7 +160,7 @@ put_address(struct answer *a, uint16_t flags, const char *text, int index)
 {
     struct nlmsghdr *h = begin(a, RTM_NEWADDR, flags);
     struct ifaddrmsg *info = mnl_nlmsg_put_extra_header(h, sizeof(*info));
-    struct addr address = {0};
+    struct addr address = {};
 
     assert_true(addr_parse(text, &address));
     info->ifa_family = (uint8_t)address.family;
@@ -187,7 +185,7 @@ answer_links(const struct link_text *links, size_t n)
 static struct addr
 vip(void)
 {
-    struct addr a = {0};
+    struct addr a = {};
 
     assert_true(addr_parse("10.1.0.10", &a));
     return a;
@@ -204,9 +202,9 @@ has_vip(struct netif_hit *hit, struct err *e)
 static void
 assert_addresses_fail(int error)
 {
-    struct err e = {0};
+    struct err e = {};
 
-    assert_int_equal(has_vip(NULL, &e), -ERR_SYSTEM);
+    assert_int_equal(has_vip(nullptr, &e), -ERR_SYSTEM);
     assert_non_null(strstr(e.text, strerror(error)));
 }
 
@@ -214,7 +212,7 @@ static void
 assert_links_fail(int error)
 {
     struct netif_link link = {.index = 99};
-    struct err e = {0};
+    struct err e = {};
 
     assert_int_equal(netif_by_name("eth0", &link, &e), -ERR_SYSTEM);
     assert_non_null(strstr(e.text, strerror(error)));
@@ -224,12 +222,11 @@ assert_links_fail(int error)
 static const struct link_text eth0 = {"eth0", MAC, .index = 2};
 
 static void
-netif_dump_changed_meanwhile_is_read_again(void **state)
+netif_dump_changed_meanwhile_is_read_again(void **)
 {
-    struct netif_hit hit = {0};
-    struct err e = {0};
+    struct netif_hit hit = {};
+    struct err e = {};
 
-    (void)state;
     put_address(new_answer(), 0, "10.1.0.10", 2); /* seen, and then the dump is void */
     put_address(new_answer(), NLM_F_DUMP_INTR, "10.1.0.11", 2);
     put_end(new_answer(), NLMSG_DONE, 0, 0);
@@ -239,14 +236,13 @@ netif_dump_changed_meanwhile_is_read_again(void **state)
 }
 
 static void
-netif_dump_changed_at_its_end_is_read_again(void **state)
+netif_dump_changed_at_its_end_is_read_again(void **)
 {
     static const struct link_text other = {"eth1", "02:00:00:00:00:0b", .index = 3};
-    struct netif_link link = {0};
-    struct err e = {0};
+    struct netif_link link = {};
+    struct err e = {};
     struct answer *a = new_answer();
 
-    (void)state;
     put_link(a, 0, &eth0);
     put_end(a, NLMSG_DONE, NLM_F_DUMP_INTR, 0);
     answer_links(&other, 1);
@@ -257,9 +253,8 @@ netif_dump_changed_at_its_end_is_read_again(void **state)
 }
 
 static void
-netif_dump_that_never_settles_is_given_up(void **state)
+netif_dump_that_never_settles_is_given_up(void **)
 {
-    (void)state;
     cycle = true;
     put_end(new_answer(), NLMSG_DONE, NLM_F_DUMP_INTR, 0);
     assert_addresses_fail(EINTR);
@@ -269,19 +264,18 @@ netif_dump_that_never_settles_is_given_up(void **state)
 }
 
 static void
-netif_receive_interrupted_goes_on(void **state)
+netif_receive_interrupted_goes_on(void **)
 {
-    struct netif_hit hit = {0};
-    struct answer *a = NULL;
+    struct netif_hit hit = {};
+    struct answer *a = nullptr;
 
-    (void)state;
     answer_error(EINTR);
     answer_error(EINTR);
     put_address(new_answer(), 0, "10.1.0.10", 2);
     answer_error(EINTR);
     a = new_answer();
     put_end(a, NLMSG_DONE, 0, 0);
-    assert_int_equal(has_vip(&hit, NULL), 1);
+    assert_int_equal(has_vip(&hit, nullptr), 1);
     assert_int_equal(hit.index, 2);
     assert_int_equal(requests[RTM_GETADDR], 1);
 }
@@ -323,15 +317,14 @@ netif_dump_ends_in_error_is_told(void **state)
 }
 
 static void
-netif_answer_to_another_request_is_refused(void **state)
+netif_answer_to_another_request_is_refused(void **)
 {
     struct answer *a = new_answer();
     struct nlmsghdr *h = (struct nlmsghdr *)a->data;
 
-    (void)state;
     put_address(a, 0, "10.1.0.10", 2);
     h->nlmsg_seq = 2;
-    assert_int_equal(has_vip(NULL, NULL), -ERR_SYSTEM);
+    assert_int_equal(has_vip(nullptr, nullptr), -ERR_SYSTEM);
 }
 
 static void
@@ -347,7 +340,7 @@ netif_link_with_malformed_attribute_is_refused(void **state)
                  {IFLA_MASTER, "abcdefgh", 8}};
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct nlmsghdr *h = NULL;
+        struct nlmsghdr *h = nullptr;
 
         (void)setup(state);
         h = begin(new_answer(), RTM_NEWLINK, 0);
@@ -395,7 +388,7 @@ netif_address_is_the_local_attribute_of_the_right_length(void **state)
         } attributes[2];
         bool is_vip;
     } cases[] = {
-        {{{IFA_UNSPEC, NULL}}, false},
+        {{{IFA_UNSPEC, nullptr}}, false},
         {{{IFA_LOCAL, own}}, true},
         {{{IFA_LOCAL, own}, {IFA_ADDRESS, peer}}, true},
         {{{IFA_ADDRESS, peer}, {IFA_LOCAL, own}}, true},
@@ -405,8 +398,8 @@ netif_address_is_the_local_attribute_of_the_right_length(void **state)
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         for (size_t len = 0; len <= sizeof(own); len++) {
-            struct nlmsghdr *h = NULL;
-            struct ifaddrmsg *info = NULL;
+            struct nlmsghdr *h = nullptr;
+            struct ifaddrmsg *info = nullptr;
 
             (void)setup(state);
             h = begin(new_answer(), RTM_NEWADDR, 0);
@@ -417,7 +410,7 @@ netif_address_is_the_local_attribute_of_the_right_length(void **state)
             }
             finish(&script[0], h);
             put_end(&script[0], NLMSG_DONE, 0, 0);
-            assert_int_equal(has_vip(NULL, NULL), cases[i].is_vip && len == 4);
+            assert_int_equal(has_vip(nullptr, nullptr), cases[i].is_vip && len == 4);
         }
     }
 }
@@ -438,29 +431,28 @@ netif_by_mac_finds_lowest_link(void **state)
     };
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct netif_link link = {0};
+        struct netif_link link = {};
         size_t n = 0;
 
-        while (cases[i][n].name != NULL) {
+        while (cases[i][n].name != nullptr) {
             n++;
         }
         (void)setup(state);
         cycle = true;
         answer_links(cases[i], n);
-        assert_int_equal(netif_by_mac(MAC, &link, NULL), 0);
+        assert_int_equal(netif_by_mac(MAC, &link, nullptr), 0);
         assert_string_equal(link.name, lowest);
-        assert_int_equal(netif_by_name(lowest, &link, NULL), 0);
+        assert_int_equal(netif_by_name(lowest, &link, nullptr), 0);
     }
 }
 
 static void
-netif_many_links_cut_the_message_and_are_too_many_for_one_mac(void **state)
+netif_many_links_cut_the_message_and_are_too_many_for_one_mac(void **)
 {
-    struct netif_link link = {0};
-    struct err e = {0};
+    struct netif_link link = {};
+    struct err e = {};
     struct answer *a = new_answer();
 
-    (void)state;
     cycle = true;
     for (int i = 1; i <= 65; i++) {
         char name[IFNAMSIZ];
@@ -498,19 +490,18 @@ netif_del_addr_gone_meanwhile_is_success(void **state)
         (void)setup(state);
         answer_removal(errors[i]);
         put_end(new_answer(), NLMSG_DONE, 0, 0);
-        assert_int_equal(netif_del_addr(&a, NULL), 0);
+        assert_int_equal(netif_del_addr(&a, nullptr), 0);
         assert_int_equal(requests[RTM_DELADDR], 1);
         assert_int_equal(requests[RTM_GETADDR], 2);
     }
 }
 
 static void
-netif_del_addr_refused_is_told(void **state)
+netif_del_addr_refused_is_told(void **)
 {
     struct addr a = vip();
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     answer_removal(-EPERM);
     assert_int_equal(netif_del_addr(&a, &e), -ERR_SYSTEM);
     assert_non_null(strstr(e.text, "10.1.0.10"));
@@ -518,12 +509,11 @@ netif_del_addr_refused_is_told(void **state)
 }
 
 static void
-netif_del_addr_put_back_every_time_ends(void **state)
+netif_del_addr_put_back_every_time_ends(void **)
 {
     struct addr a = vip();
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     cycle = true;
     answer_removal(0);
     assert_int_equal(netif_del_addr(&a, &e), -ERR_SYSTEM);
@@ -532,28 +522,26 @@ netif_del_addr_put_back_every_time_ends(void **state)
 }
 
 static void
-netif_add_addr_refused_is_told(void **state)
+netif_add_addr_refused_is_told(void **)
 {
     struct addr a = vip();
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     put_end(new_answer(), NLMSG_ERROR, 0, -EACCES);
-    assert_int_equal(netif_add_addr(&a, 2, NULL, &e), -ERR_SYSTEM);
+    assert_int_equal(netif_add_addr(&a, 2, nullptr, &e), -ERR_SYSTEM);
     assert_non_null(strstr(e.text, strerror(EACCES))); /* the hint at IPv6 is not for IPv4 */
 }
 
 static void
-netif_add_addr_there_then_gone_adds_again(void **state)
+netif_add_addr_there_then_gone_adds_again(void **)
 {
     struct addr a = vip();
 
-    (void)state;
     put_end(new_answer(), NLMSG_ERROR, 0, -EEXIST);
     put_end(new_answer(), NLMSG_DONE, 0, 0); /* not usable ... */
     put_end(new_answer(), NLMSG_DONE, 0, 0); /* ... nor there at all by now */
     put_end(new_answer(), NLMSG_ERROR, 0, 0);
-    assert_int_equal(netif_add_addr(&a, 2, NULL, NULL), 0);
+    assert_int_equal(netif_add_addr(&a, 2, nullptr, nullptr), 0);
     assert_int_equal(requests[RTM_NEWADDR], 2);
     assert_int_equal(requests[RTM_DELADDR], 0);
 }
@@ -563,7 +551,7 @@ netif_add_addr_cannot_look_is_told(void **state)
 {
     for (int looks = 0; looks < 2; looks++) {
         struct addr a = vip();
-        struct err e = {0};
+        struct err e = {};
 
         (void)setup(state);
         put_end(new_answer(), NLMSG_ERROR, 0, -EEXIST);
@@ -571,7 +559,7 @@ netif_add_addr_cannot_look_is_told(void **state)
             put_end(new_answer(), NLMSG_DONE, 0, 0);
         }
         put_end(new_answer(), NLMSG_DONE, 0, -ENOMEM);
-        assert_int_equal(netif_add_addr(&a, 2, NULL, &e), -ERR_SYSTEM);
+        assert_int_equal(netif_add_addr(&a, 2, nullptr, &e), -ERR_SYSTEM);
         assert_non_null(strstr(e.text, strerror(ENOMEM)));
     }
 }
@@ -602,5 +590,5 @@ main(void)
         TEST(netif_add_addr_cannot_look_is_told),
     };
 
-    return cmocka_run_group_tests_name("netif answers", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("netif answers", tests, nullptr, nullptr);
 }

@@ -10,18 +10,17 @@
 #include <sys/ioctl.h>
 
 #define BOTH (PING_ICMP | PING_TCP)
-#define PORT 2224
+constexpr int PORT = 2224;
 
 static bool have_net;
 
 static int
-enter(void **state)
+enter(void **)
 {
     struct ifreq lo = {.ifr_name = "lo", .ifr_flags = IFF_UP};
     OCF_CLOSE int fd =
         harness_unshare(CLONE_NEWNET) ? socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0) : -1;
 
-    (void)state;
     have_net = fd >= 0 && ioctl(fd, SIOCSIFFLAGS, &lo) == 0;
     return 0;
 }
@@ -41,11 +40,11 @@ ping_to(const char *address, unsigned methods)
 static int
 run(struct ping *pings, size_t n, uint64_t limit_ms)
 {
-    return ping_all(pings, n, deadline_in(&clock_system, NULL, limit_ms, -1), NULL);
+    return ping_all(pings, n, deadline_in(&clock_system, nullptr, limit_ms, -1), nullptr);
 }
 
 static void
-each_host_has_its_own_result(void **state)
+each_host_has_its_own_result(void **)
 {
     struct ping p[] = {ping_to("127.0.0.1", BOTH),     ping_to("10.1.0.10", BOTH),
                        ping_to("::1", BOTH),           ping_to("::1", PING_TCP),
@@ -53,7 +52,6 @@ each_host_has_its_own_result(void **state)
                        ping_to("127.0.0.1", PING_ICMP)};
     const unsigned expected[] = {PING_ICMP, 0, PING_ICMP, PING_TCP, 0, PING_ICMP, 0};
 
-    (void)state;
     p[5].size = 1301;
     assert_true(addr_parse("127.0.0.3", &p[5].from));
     assert_true(addr_parse("10.1.0.10", &p[6].from));
@@ -65,26 +63,24 @@ each_host_has_its_own_result(void **state)
 }
 
 static void
-a_ping_that_cannot_last_long_enough_is_an_error(void **state)
+a_ping_that_cannot_last_long_enough_is_an_error(void **)
 {
     struct ping p = ping_to("10.1.0.10", BOTH);
 
-    (void)state;
     assert_int_equal(run(&p, 1, PING_MS - 1), -ERR_DEADLINE);
     assert_false(ping_default_source(AF_INET, &p.from));
 }
 
 /* The raw socket also receives its own echo requests here, which must not count as answers. */
 static void
-tcp_replaces_icmp_with_and_without_a_server(void **state)
+tcp_replaces_icmp_with_and_without_a_server(void **)
 {
     struct ping p[] = {ping_to("127.0.0.1", BOTH), ping_to("127.0.0.2", BOTH),
                        ping_to("127.0.0.1", PING_ICMP)};
-    struct sockaddr_in a = {AF_INET, htons(PORT), p[0].to.ip.v4, {0}};
+    struct sockaddr_in a = {AF_INET, htons(PORT), p[0].to.ip.v4, {}};
     OCF_CLOSE int server = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
     OCF_CLOSE int ignore = open("/proc/sys/net/ipv4/icmp_echo_ignore_all", O_WRONLY | O_CLOEXEC);
 
-    (void)state;
     if (ignore < 0) {
         skip_because("cannot write to /proc/sys: %s", strerror(errno));
     }
@@ -106,5 +102,5 @@ main(void)
         cmocka_unit_test(tcp_replaces_icmp_with_and_without_a_server),
     };
 
-    return cmocka_run_group_tests(tests, enter, NULL);
+    return cmocka_run_group_tests(tests, enter, nullptr);
 }

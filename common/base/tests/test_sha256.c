@@ -5,7 +5,7 @@
 #include "base/sha256.h"
 
 static void
-sha256_sha256_known_messages_equal_standard(void **state)
+sha256_sha256_known_messages_equal_standard(void **)
 {
     /* FIPS 180-4's example messages, and the empty one. */
     static const struct {
@@ -19,7 +19,6 @@ sha256_sha256_known_messages_equal_standard(void **state)
     };
     char hex[SHA256_HEX_SIZE];
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         assert_int_equal(sha256_hex(cases[i].message, strlen(cases[i].message), hex), 0);
         assert_string_equal(hex, cases[i].hex);
@@ -27,19 +26,18 @@ sha256_sha256_known_messages_equal_standard(void **state)
 }
 
 static void
-sha256_sha256_null_of_no_bytes_is_the_empty_message(void **state)
+sha256_sha256_null_of_no_bytes_is_the_empty_message(void **)
 {
     char hex[SHA256_HEX_SIZE];
     char empty[SHA256_HEX_SIZE];
 
-    (void)state;
-    assert_int_equal(sha256_hex(NULL, 0, hex), 0);
+    assert_int_equal(sha256_hex(nullptr, 0, hex), 0);
     assert_int_equal(sha256_hex("", 0, empty), 0);
     assert_string_equal(hex, empty);
 }
 
 static void
-sha256_hmac_known_keys_equal_rfc4231(void **state)
+sha256_hmac_known_keys_equal_rfc4231(void **)
 {
     static const struct {
         const char *key;
@@ -53,7 +51,6 @@ sha256_hmac_known_keys_equal_rfc4231(void **state)
          "5bdcc146bf60754e6a042426089575c75a003f089d2739839dec58b964ec3843"},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         uint8_t mac[SHA256_LEN];
         char hex[SHA256_HEX_SIZE];
@@ -67,12 +64,11 @@ sha256_hmac_known_keys_equal_rfc4231(void **state)
 }
 
 static void
-sha256_hmac_key_as_output_gives_the_same(void **state)
+sha256_hmac_key_as_output_gives_the_same(void **)
 {
     uint8_t apart[SHA256_LEN];
     uint8_t in_place[SHA256_LEN];
 
-    (void)state;
     memset(in_place, 0xaa, sizeof(in_place));
     assert_int_equal(hmac_sha256(in_place, sizeof(in_place), "x", 1, apart), 0);
     assert_int_equal(hmac_sha256(in_place, sizeof(in_place), "x", 1, in_place), 0);
@@ -80,11 +76,10 @@ sha256_hmac_key_as_output_gives_the_same(void **state)
 }
 
 static void
-sha256_hmac_key_beyond_int_refused_untouched(void **state)
+sha256_hmac_key_beyond_int_refused_untouched(void **)
 {
     uint8_t mac[SHA256_LEN] = {1};
 
-    (void)state;
     assert_int_equal(hmac_sha256("k", (size_t)INT32_MAX + 1, "x", 1, mac), -ERR_SYSTEM);
     assert_int_equal(mac[0], 1);
 }
@@ -100,5 +95,5 @@ main(void)
         cmocka_unit_test(sha256_hmac_key_beyond_int_refused_untouched),
     };
 
-    return cmocka_run_group_tests_name("sha256", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("sha256", tests, nullptr, nullptr);
 }

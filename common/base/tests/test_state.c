@@ -19,9 +19,8 @@
 static bool private_mnt;
 
 static int
-state_dir_enter(void **state)
+state_dir_enter(void **)
 {
-    (void)state;
     private_mnt = harness_private_mnt();
     return 0;
 }
@@ -30,13 +29,13 @@ state_dir_enter(void **state)
 static int
 state_dir_setup(void **state)
 {
-    struct cache *c = NULL;
+    struct cache *c = nullptr;
 
     if (!private_mnt) {
         return 0;
     }
     c = calloc(1, sizeof(*c));
-    if (c == NULL || mkdir(RSCTMP, 0755) < 0 ||
+    if (c == nullptr || mkdir(RSCTMP, 0755) < 0 ||
         mount("tmpfs", RSCTMP, "tmpfs", 0, "mode=0755,size=1m") < 0) {
         return -1;
     }
@@ -50,7 +49,7 @@ state_dir_teardown(void **state)
 {
     struct cache *c = *state;
 
-    if (c != NULL) {
+    if (c != nullptr) {
         cache_close(c);
         free(c);
         return umount2(RSCTMP, MNT_DETACH) == 0 && rmdir(RSCTMP) == 0 ? 0 : -1;
@@ -61,7 +60,7 @@ state_dir_teardown(void **state)
 static struct cache *
 cache_of(void **state)
 {
-    if (*state == NULL) {
+    if (*state == nullptr) {
         skip_because("cannot mount a tmpfs for the state directory");
     }
     return *state;
@@ -104,7 +103,7 @@ find_file(char ret[PATH_MAX])
     int n = 0;
 
     assert_non_null(dir);
-    for (struct dirent *e = readdir(dir); e != NULL; e = readdir(dir)) {
+    for (struct dirent *e = readdir(dir); e != nullptr; e = readdir(dir)) {
         if (strcmp(e->d_name, ".") != 0 && strcmp(e->d_name, "..") != 0) {
             (void)snprintf(ret, PATH_MAX, DIR_ "/%s", e->d_name);
             n++;
@@ -158,7 +157,7 @@ cache_put_replaces_entry_by_any_bytes(void **state)
     static const struct {
         const char *data;
         size_t len;
-    } cases[] = {{"a\0b\n\xff", 5}, {largest, sizeof(largest)}, {"shorter", 7}, {NULL, 0}};
+    } cases[] = {{"a\0b\n\xff", 5}, {largest, sizeof(largest)}, {"shorter", 7}, {nullptr, 0}};
     const struct cache *c = cache_of(state);
     char path[PATH_MAX];
 
@@ -332,9 +331,9 @@ cache_put_deletes_only_stale_temporary_files(void **state)
     char paths[ARRAY_LEN(cases)][128];
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        int64_t stamp_s = time(NULL) + cases[i].stamped_s;
+        int64_t stamp_s = time(nullptr) + cases[i].stamped_s;
         struct timespec stamps[2] = {{.tv_sec = stamp_s}, {.tv_sec = stamp_s}};
-        uint64_t at_ms = clock_system.mono_ms(NULL) + (uint64_t)(cases[i].written_s * 1000);
+        uint64_t at_ms = clock_system.mono_ms(nullptr) + (uint64_t)(cases[i].written_s * 1000);
 
         (void)snprintf(paths[i], sizeof(paths[i]), DIR_ "/.new-%016llx-%016zx",
                        (unsigned long long)at_ms, i);
@@ -374,7 +373,7 @@ static void
 end_writer(pid_t pid)
 {
     assert_int_equal(kill(pid, SIGKILL), 0);
-    assert_int_equal(waitpid(pid, NULL, 0), pid);
+    assert_int_equal(waitpid(pid, nullptr, 0), pid);
 }
 
 /* Whether there is an entry; it must be of one letter. */
@@ -419,7 +418,7 @@ cache_get_after_killed_writer_returns_whole_entry(void **state)
     for (long i = 0; i < 40; i++) {
         pid_t pid = start_writer(c, (char)('a' + i % 26));
 
-        (void)nanosleep(&(struct timespec){.tv_nsec = i * 100000}, NULL); /* a random moment */
+        (void)nanosleep(&(struct timespec){.tv_nsec = i * 100000}, nullptr); /* a random moment */
         end_writer(pid);
         assert_true(get_uniform(c));
     }
@@ -430,7 +429,7 @@ static void
 assert_open_refused(const char *why)
 {
     struct cache c;
-    struct err e = {0};
+    struct err e = {};
 
     cache_open(&c, RSCTMP "/sub");
     assert_int_equal(c.dir_fd, -1);
@@ -539,7 +538,7 @@ cache_open_without_path_uses_default(void **state)
 
     (void)cache_of(state);
     assert_int_equal(mount("tmpfs", "/run", "tmpfs", 0, "mode=0755"), 0);
-    cache_open(&c, NULL);
+    cache_open(&c, nullptr);
     assert_true(c.dir_fd >= 0);
     assert_string_equal(c.dir, "/run/resource-agents/ocf-aws");
     assert_int_equal(fcntl(c.dir_fd, F_GETFD), FD_CLOEXEC);
@@ -552,12 +551,11 @@ cache_open_without_path_uses_default(void **state)
 }
 
 static void
-cache_open_long_path_refused(void **state)
+cache_open_long_path_refused(void **)
 {
     char path[400];
     struct cache c;
 
-    (void)state;
     memset(path, 'x', sizeof(path));
     path[0] = '/';
     path[sizeof(path) - 1] = '\0';
@@ -571,7 +569,7 @@ state_store_oversized_fails(void **state)
 {
     static const char data[CACHE_ENTRY_MAX + 1];
     const struct cache *c = cache_of(state);
-    struct err e = {0};
+    struct err e = {};
 
     assert_int_equal(state_store(c, KEY, data, sizeof(data), &e), -ERR_BUG);
     assert_miss(c, KEY);
@@ -583,7 +581,7 @@ state_functions_distinguish_absence_from_failure(void **state)
     const struct cache *c = cache_of(state);
     const struct cache none = {.dir_fd = -1, .dir = "/nowhere", .error = ESTALE};
     struct cache missing;
-    struct err e = {0};
+    struct err e = {};
 
     assert_int_equal(state_has(c, KEY, &e), 0);
     assert_int_equal(state_remove(c, KEY, &e), 0);
@@ -597,7 +595,7 @@ state_functions_distinguish_absence_from_failure(void **state)
     assert_int_equal(state_touch(&none, KEY, &e), -ERR_SYSTEM);
     assert_string_equal(e.text, "cannot use /nowhere: Stale file handle");
     assert_int_equal(state_remove(&none, KEY, &e), -ERR_SYSTEM);
-    e = (struct err){0};
+    e = (struct err){};
     cache_open(&missing, "/proc/none");
     assert_int_equal(missing.dir_fd, -1);
     assert_int_equal(state_has(&missing, KEY, &e), 0);
@@ -612,7 +610,7 @@ state_store_over_a_directory_fails_and_cache_get_misses(void **state)
     const struct cache *c = cache_of(state);
     char path[PATH_MAX];
     char other[PATH_MAX];
-    struct err e = {0};
+    struct err e = {};
 
     put_and_find(c, path);
     assert_int_equal(unlink(path), 0);
@@ -632,7 +630,7 @@ state_on_full_file_system_keeps_old_entry_and_can_be_touched(void **state)
     static const char data[CACHE_ENTRY_MAX];
     static const size_t lengths[] = {sizeof(data), 1};
     const struct cache *c = cache_of(state);
-    struct err e = {0};
+    struct err e = {};
     char key[32];
 
     cache_put(c, KEY, "value", 5);
@@ -648,7 +646,7 @@ state_on_full_file_system_keeps_old_entry_and_can_be_touched(void **state)
         assert_fails(state_store(c, KEY, data, lengths[i], &e), &e, ENOSPC);
         assert_hit(c, KEY, "value", 5);
     }
-    e = (struct err){0};
+    e = (struct err){};
     assert_int_equal(state_touch(c, "started", &e), 0);
     assert_int_equal(state_has(c, "started", &e), 1);
     assert_int_equal(state_touch(c, "started", &e), 0);
@@ -661,7 +659,7 @@ static void
 state_touch_creates_private_entry_and_keeps_existing_one(void **state)
 {
     const struct cache *c = cache_of(state);
-    struct err e = {0};
+    struct err e = {};
     struct stat st;
     char path[PATH_MAX];
     mode_t old = umask(0);
@@ -690,7 +688,7 @@ state_touch_fails_for_fifo_link_and_directory(void **state)
     put_and_find(c, path);
     for (unsigned kind = 0; kind < 3; kind++) {
         static const int errnos[] = {ENXIO, ELOOP, EISDIR};
-        struct err e = {0};
+        struct err e = {};
 
         assert_int_equal(kind == 0   ? unlink(path) == 0 && mkfifo(path, 0600) == 0
                          : kind == 1 ? unlink(path) == 0 && symlink(link_to, path) == 0
@@ -706,12 +704,12 @@ static void
 state_on_read_only_file_system_is_read_but_not_changed(void **state)
 {
     struct cache *c = cache_of(state);
-    struct err e = {0};
+    struct err e = {};
 
     cache_put(c, KEY, "value", 5);
     assert_true(state_has_start_records(c));
     assert_int_equal(state_check_removable(c, KEY, &e), 0);
-    assert_int_equal(mount("none", RSCTMP, "none", MS_REMOUNT | MS_RDONLY, NULL), 0);
+    assert_int_equal(mount("none", RSCTMP, "none", MS_REMOUNT | MS_RDONLY, nullptr), 0);
     cache_close(c);
     cache_open(c, RSCTMP);
     cache_put(c, KEY, "new", 3);
@@ -731,9 +729,9 @@ state_store_without_free_descriptor_fails_and_cache_get_misses(void **state)
 {
     const struct cache *c = cache_of(state);
     struct rlimit old;
-    struct rlimit none = {0};
+    struct rlimit none = {};
     struct cache again;
-    struct err e = {0};
+    struct err e = {};
 
     cache_put(c, KEY, "value", 5);
     assert_int_equal(getrlimit(RLIMIT_NOFILE, &old), 0);
@@ -786,5 +784,5 @@ main(void)
         TEST(state_store_without_free_descriptor_fails_and_cache_get_misses),
     };
 
-    return cmocka_run_group_tests_name("state", tests, state_dir_enter, NULL);
+    return cmocka_run_group_tests_name("state", tests, state_dir_enter, nullptr);
 }

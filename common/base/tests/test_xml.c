@@ -9,8 +9,8 @@
 static struct xml_document *
 parse(const char *text)
 {
-    struct xml_document *x = NULL;
-    struct err e = {0};
+    struct xml_document *x = nullptr;
+    struct err e = {};
 
     if (xml_parse(text, strlen(text), &x, &e) < 0) {
         fail_msg("%s", e.text);
@@ -19,7 +19,7 @@ parse(const char *text)
 }
 
 static void
-xml_parse_bad_texts_refused_untouched(void **state)
+xml_parse_bad_texts_refused_untouched(void **)
 {
     static const struct {
         const char *name;
@@ -51,10 +51,9 @@ xml_parse_bad_texts_refused_untouched(void **state)
     };
     static const char untouched;
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct xml_document *x = (struct xml_document *)(uintptr_t)&untouched;
-        struct err e = {0};
+        struct err e = {};
 
         struct fake_instance_stderr caught;
         char said[256];
@@ -74,7 +73,7 @@ xml_parse_bad_texts_refused_untouched(void **state)
 
 /* Markup of four bytes makes a node of more than a hundred. */
 static void
-xml_parse_more_nodes_than_allowed_refused(void **state)
+xml_parse_more_nodes_than_allowed_refused(void **)
 {
     static const struct {
         const char *part;
@@ -90,11 +89,10 @@ xml_parse_more_nodes_than_allowed_refused(void **state)
         {"x", 2 * XML_NODES_MAX, 0},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         OCF_BUF struct buf text = BUF_INIT(2 * 1024 * 1024);
-        OCF_XML struct xml_document *x = NULL;
-        struct err e = {0};
+        OCF_XML struct xml_document *x = nullptr;
+        struct err e = {};
 
         assert_int_equal(buf_adds(&text, "<r>"), 0);
         for (size_t k = 0; k < cases[i].n; k++) {
@@ -107,49 +105,46 @@ xml_parse_more_nodes_than_allowed_refused(void **state)
 }
 
 static void
-xml_parse_nesting_bomb_refused(void **state)
+xml_parse_nesting_bomb_refused(void **)
 {
     OCF_BUF struct buf bomb = BUF_INIT(2 * 1024 * 1024);
-    struct xml_document *x = NULL;
+    struct xml_document *x = nullptr;
 
-    (void)state;
     for (int i = 0; i < 100000; i++) {
         assert_int_equal(buf_adds(&bomb, "<a>"), 0);
     }
     for (int i = 0; i < 100000; i++) {
         assert_int_equal(buf_adds(&bomb, "</a>"), 0);
     }
-    assert_int_equal(xml_parse(bomb.data, bomb.len, &x, NULL), -ERR_MALFORMED);
+    assert_int_equal(xml_parse(bomb.data, bomb.len, &x, nullptr), -ERR_MALFORMED);
     assert_null(x);
 }
 
 static void
-xml_root_by_name_without_namespace(void **state)
+xml_root_by_name_without_namespace(void **)
 {
     OCF_XML struct xml_document *x =
         parse("<?xml version=\"1.0\" encoding=\"UTF-8\"?><!-- c -->\n"
               "<e:R xmlns:e=\"http://ec2.amazonaws.com/doc/\"><e:a>1</e:a>"
               "</e:R>");
 
-    (void)state;
     assert_non_null(xml_root(x, "R"));
-    assert_ptr_equal(xml_root(x, NULL), xml_root(x, "R"));
+    assert_ptr_equal(xml_root(x, nullptr), xml_root(x, "R"));
     assert_null(xml_root(x, "r"));
     assert_null(xml_root(x, "Re"));
-    assert_null(xml_root(NULL, NULL));
-    assert_string_equal(xml_name(xml_root(x, NULL)), "R");
-    assert_string_equal(xml_text(xml_root(x, NULL), "a"), "1");
+    assert_null(xml_root(nullptr, nullptr));
+    assert_string_equal(xml_name(xml_root(x, nullptr)), "R");
+    assert_string_equal(xml_text(xml_root(x, nullptr), "a"), "1");
 }
 
 static void
-xml_find_paths_exact_names(void **state)
+xml_find_paths_exact_names(void **)
 {
     OCF_XML struct xml_document *x =
         parse("<r> text <ab>no</ab><a><x/><b>yes</b></a><a><b>second</b></a>"
               "<empty/></r>");
     const struct xml_node *r = xml_root(x, "r");
 
-    (void)state;
     assert_string_equal(xml_text(r, "a/b"), "yes");
     assert_string_equal(xml_text(r, "ab"), "no");
     assert_string_equal(xml_text(r, "a/x"), "");
@@ -158,43 +153,41 @@ xml_find_paths_exact_names(void **state)
     assert_null(xml_text(r, "a/c"));
     assert_null(xml_text(r, "b"));
     assert_null(xml_text(r, "a/b/c"));
-    assert_null(xml_text(NULL, "a"));
+    assert_null(xml_text(nullptr, "a"));
     assert_null(xml_find(r, "A"));
-    assert_null(xml_find(NULL, "a"));
+    assert_null(xml_find(nullptr, "a"));
     assert_true(xml_is(r, "a/b", "yes"));
     assert_false(xml_is(r, "a/b", "ye"));
     assert_false(xml_is(r, "a/b", "yes "));
     assert_false(xml_is(r, "nothing", ""));
-    assert_false(xml_is(NULL, "a", ""));
+    assert_false(xml_is(nullptr, "a", ""));
 }
 
 static void
-xml_next_all_siblings_elements_only(void **state)
+xml_next_all_siblings_elements_only(void **)
 {
     static const char *const names[] = {"a", "b", "a"};
     OCF_XML struct xml_document *x = parse("<r>\n <a/><!-- c --><?pi x?>t<b/>\n<a/>\n</r>");
     const struct xml_node *n = xml_first(xml_root(x, "r"));
     size_t i = 0;
 
-    (void)state;
-    for (; n != NULL; n = xml_next(n)) {
+    for (; n != nullptr; n = xml_next(n)) {
         assert_true(i < ARRAY_LEN(names));
         assert_string_equal(xml_name(n), names[i++]);
     }
     assert_int_equal(i, ARRAY_LEN(names));
-    assert_null(xml_first(NULL));
-    assert_null(xml_next(NULL));
+    assert_null(xml_first(nullptr));
+    assert_null(xml_next(nullptr));
     assert_null(xml_first(xml_find(xml_root(x, "r"), "a")));
 }
 
 static void
-xml_text_escapes_and_cdata_read_as_text(void **state)
+xml_text_escapes_and_cdata_read_as_text(void **)
 {
     OCF_XML struct xml_document *x =
         parse("<r><a>x &lt;&amp;&gt; y</a><b><![CDATA[<raw>]]></b><c>&#x6771;</c></r>");
     const struct xml_node *r = xml_root(x, "r");
 
-    (void)state;
     assert_string_equal(xml_text(r, "a"), "x <&> y");
     assert_string_equal(xml_text(r, "b"), "<raw>");
     assert_string_equal(xml_text(r, "c"), "\xe6\x9d\xb1");
@@ -202,12 +195,11 @@ xml_text_escapes_and_cdata_read_as_text(void **state)
 
 /* What is copied of such an element would say something else than what was read of it. */
 static void
-xml_text_between_elements_is_none(void **state)
+xml_text_between_elements_is_none(void **)
 {
     OCF_XML struct xml_document *x = parse("<r><a>A<b/></a><c><b/>A</c><d>A<!-- c --></d></r>");
     const struct xml_node *r = xml_root(x, "r");
 
-    (void)state;
     assert_string_equal(xml_text(r, "a"), "");
     assert_string_equal(xml_text(r, "c"), "");
     assert_string_equal(xml_text(r, "d"), "A");
@@ -215,28 +207,26 @@ xml_text_between_elements_is_none(void **state)
 
 /* libxml2 shares texts of up to three characters among documents: no secret is as short. */
 static void
-xml_attribute_values(void **state)
+xml_attribute_values(void **)
 {
     static const char text[] = "<a xmlns:x='urn:x' x:by='no' by='a &lt;human&gt;' none=''/>";
-    OCF_XML struct xml_document *x = NULL;
+    OCF_XML struct xml_document *x = nullptr;
 
-    (void)state;
-    assert_int_equal(xml_parse(text, strlen(text), &x, NULL), 0);
+    assert_int_equal(xml_parse(text, strlen(text), &x, nullptr), 0);
     assert_string_equal(xml_attribute(xml_root(x, "a"), "by"), "a <human>");
     assert_string_equal(xml_attribute(xml_root(x, "a"), "none"), "");
     assert_null(xml_attribute(xml_root(x, "a"), "By"));
 }
 
 static void
-xml_wipe_every_text_is_gone(void **state)
+xml_wipe_every_text_is_gone(void **)
 {
     OCF_XML struct xml_document *x =
         parse("<r>first<a><b>a-long-secret-of-many-characters</b><c>four</c>"
               "</a><d><![CDATA[fifth]]></d><e/>last</r>");
     const struct xml_node *r = xml_root(x, "r");
-    xmlChar *all = NULL;
+    xmlChar *all = nullptr;
 
-    (void)state;
     xml_wipe(x);
     all = xmlNodeGetContent(xmlDocGetRootElement((xmlDocPtr)(uintptr_t)x));
     assert_string_equal((const char *)all, "");
@@ -245,24 +235,23 @@ xml_wipe_every_text_is_gone(void **state)
     assert_string_equal(xml_text(r, "a/c"), "");
     assert_string_equal(xml_text(r, "d"), "");
     assert_string_equal(xml_name(xml_find(r, "a/c")), "c"); /* the names stay */
-    xml_wipe(NULL);
+    xml_wipe(nullptr);
 }
 
 static void
-xml_select_finds_elements_in_document_order(void **state)
+xml_select_finds_elements_in_document_order(void **)
 {
     OCF_XML struct xml_document *x = parse("<r><a id='1'><b id='2'/></a><b id='3'/></r>");
     const struct xml_node *r = xml_root(x, "r");
     OCF_FREE const struct xml_node **all = xml_select_all(r, ".//%s", "b");
 
-    (void)state;
     assert_ptr_equal(all[0], xml_find(r, "a/b"));
     assert_ptr_equal(all[1], xml_find(r, "b"));
     assert_null(all[2]);
     assert_ptr_equal(xml_select(r, "*[@id='%d']", 3), all[1]);
     assert_null(xml_select(r, "*[@id='%d']", 2));
     assert_null(xml_select(r, "*[@id='%s']", "it's"));
-    assert_null(xml_select(NULL, "*"));
+    assert_null(xml_select(nullptr, "*"));
 }
 
 int
@@ -282,5 +271,5 @@ main(void)
         cmocka_unit_test(xml_wipe_every_text_is_gone),
     };
 
-    return cmocka_run_group_tests_name("xml", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("xml", tests, nullptr, nullptr);
 }

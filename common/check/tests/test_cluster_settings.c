@@ -56,23 +56,22 @@ static const struct configuration complete = {
 
 /* What validate-all prints about the settings. The trial of fencing has its own tests. */
 static const char *
-check(void **state)
+check(void **)
 {
-    const struct deadline d = deadline_in(&clock_system, NULL, 30000, -1);
+    const struct deadline d = deadline_in(&clock_system, nullptr, 30000, -1);
     const struct quorum quorum = quorum_read(d);
-    OCF_CIB struct cib c = {0};
-    OCF_FREE const struct xml_node **of_aws = NULL;
-    struct findings findings = {0};
-    struct err e = {0};
+    OCF_CIB struct cib c = {};
+    OCF_FREE const struct xml_node **of_aws = nullptr;
+    struct findings findings = {};
+    struct err e = {};
 
-    (void)state;
     assert_int_equal(cib_read(d, &c, &e), 0);
     of_aws = xml_select_all(c.resources, ".//primitive[@provider='aws'][@type!='instance-health']");
-    for (size_t i = 0; of_aws[i] != NULL; i++) {
+    for (size_t i = 0; of_aws[i] != nullptr; i++) {
         resource_settings_check(&c, of_aws[i], &findings);
     }
     cluster_settings_check(&c, &quorum, &findings);
-    watchdog_check(&c, &(struct watchdog_node){0}, &findings);
+    watchdog_check(&c, &(struct watchdog_node){}, &findings);
     volume_settings_check(&c, &findings);
     return fake_instance_print(&findings);
 }
@@ -241,32 +240,32 @@ preferences_stronger_than_the_stickiness_are_reported(void **state)
         const char *constraints;
         const char *expected;
     } cases[] = {
-        {PREFERS("g", "n1", "101"), NULL},
+        {PREFERS("g", "n1", "101"), nullptr},
         {PREFERS("g", "n1", "1000"),
          "WARNING: l-n1" STOPS ": pcs constraint delete l-n1; pcs constraint location g rule "
          "score=1000 '#uname' eq n1 and ready-vip eq 1\n"},
         {PREFERS("other", "n1", "INFINITY"),
          "WARNING: l-n1" STOPS ": pcs constraint delete l-n1; pcs constraint location other rule "
          "score=INFINITY '#uname' eq n1 and ready-vip eq 1\n"},
-        {PREFERS("g", "n1", "INFINITY") PREFERS("g", "n2", "INFINITY"), NULL},
-        {PREFERS("g", "n1", "1000") PREFERS("g", "n2", "950"), NULL},
-        {PREFERS("g", "n1", "-INFINITY"), NULL},
-        {PREFERS("fence-n1", "n1", "INFINITY"), NULL},
+        {PREFERS("g", "n1", "INFINITY") PREFERS("g", "n2", "INFINITY"), nullptr},
+        {PREFERS("g", "n1", "1000") PREFERS("g", "n2", "950"), nullptr},
+        {PREFERS("g", "n1", "-INFINITY"), nullptr},
+        {PREFERS("fence-n1", "n1", "INFINITY"), nullptr},
         {"<rsc_location id='cli-prefer-g' rsc='g' node='n2' score='INFINITY'/>",
          "WARNING: cli-prefer-g" STOPS ": pcs resource clear g\n"},
         {"<rsc_location id='cli-ban-g-on-n1' rsc='g' node='n1' score='-INFINITY'/>",
          "WARNING: n1 cannot take over g because of cli-ban-g-on-n1: pcs resource clear g\n"},
         {RULE("1000", IS("#uname")),
          "WARNING: l" STOPS "; add \"and ready-vip eq 1\" to its rule\n"},
-        {RULE("1000", IS("#uname") IS("ready-vip")), NULL},
-        {RULE("100", IS("#uname")), NULL},
+        {RULE("1000", IS("#uname") IS("ready-vip")), nullptr},
+        {RULE("100", IS("#uname")), nullptr},
     };
     struct configuration c = complete;
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         c.constraints = cases[i].constraints;
         assert_string_equal(check_configuration(state, &c),
-                            cases[i].expected == NULL ? "" : cases[i].expected);
+                            cases[i].expected == nullptr ? "" : cases[i].expected);
     }
 }
 
@@ -348,7 +347,7 @@ nothing_is_found_without_a_cluster(void **state)
                                           "echo '<configuration/>'"};
     FAKE_INSTANCE ctx;
 
-    fake_instance_init(*state, &ctx, NULL);
+    fake_instance_init(*state, &ctx, nullptr);
     for (size_t i = 0; i < ARRAY_LEN(scripts); i++) {
         fake_program("cibadmin", scripts[i]);
         check_all("vip", &ctx.client, ctx.deadline, ctx.findings);
@@ -398,8 +397,8 @@ ready_configurations_lack_nothing(void **state)
     size_t lacking = 0;
     glob_t files;
 
-    (void)snprintf(pattern, sizeof(pattern), "%s/*.xml", other != NULL ? other : READY_DIR);
-    if (glob(pattern, 0, NULL, &files) != 0) {
+    (void)snprintf(pattern, sizeof(pattern), "%s/*.xml", other != nullptr ? other : READY_DIR);
+    if (glob(pattern, 0, nullptr, &files) != 0) {
         fail_msg("no file matches %s", pattern);
     }
     fake_program("cibadmin",
@@ -408,7 +407,7 @@ ready_configurations_lack_nothing(void **state)
                  "grep -q stonith-watchdog \"$READY_FILE\" && " DEVICE " && exit\n"
                  "[ $(grep -c '<node ' \"$READY_FILE\") -gt 2 ] || " TWO_NODES);
     for (size_t i = 0; i < files.gl_pathc; i++) {
-        const char *found = NULL;
+        const char *found = nullptr;
 
         assert_int_equal(setenv("READY_FILE", files.gl_pathv[i], 1), 0);
         found = check(state);

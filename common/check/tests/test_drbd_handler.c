@@ -12,7 +12,7 @@
     "</configuration>"
 #define PACEMAKER(feature_set) "echo \"<cib crm_feature_set='" feature_set "'/>\""
 #define WITH_TIMES             PACEMAKER("3.18.0")
-#define SECRET                 "<section name='net'><option name='cram-hmac-alg' value='sha256'/></section>"
+#define SECRET "<section name='net'><option name='cram-hmac-alg' value='sha256'/></section>"
 #define DUMP(command)                                                                              \
     "echo a warning >&2; echo \"<resource name='db'><section name='handlers'>"                     \
     "<option name='fence-peer' value='" command "'/></section>" SECRET "</resource>\""
@@ -58,21 +58,20 @@ static const struct {
 };
 
 static void
-each_answer_has_its_finding(void **state)
+each_answer_has_its_finding(void **)
 {
-    OCF_CIB struct cib c = {0};
+    OCF_CIB struct cib c = {};
 
-    (void)state;
-    assert_int_equal(cib_parse(CIB, strlen(CIB), &c, NULL), 0);
+    assert_int_equal(cib_parse(CIB, strlen(CIB), &c, nullptr), 0);
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        OCF_FINDINGS struct findings found = {0};
-        const char *id = NULL;
+        OCF_FINDINGS struct findings found = {};
+        const char *id = nullptr;
 
         fake_program("cibadmin", cases[i].cibadmin);
         fake_program("drbdadm", cases[i].drbdadm);
         fake_program("trial", cases[i].trial);
         drbd_handler_check(&c, resource_find(&c, "disk"), "trial",
-                           deadline_in(&clock_system, NULL, 30000, -1), &found);
+                           deadline_in(&clock_system, nullptr, 30000, -1), &found);
         id = found.n == 0 ? "" : found.items[0].kind->id;
         if (found.n > 1 || strcmp(id, cases[i].finding) != 0) {
             fail_msg("%s: found \"%s\"", cases[i].name, id);

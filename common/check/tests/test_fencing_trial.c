@@ -33,9 +33,7 @@
     "</instancesSet></item></reservationSet></DescribeInstancesResponse>"
 
 #define ANSWERS(part, status_, text)                                                               \
-    {                                                                                              \
-        .body = (part), .times = FAKE_ALWAYS, .status = (status_), .answer = (text)                \
-    }
+    {.body = (part), .times = FAKE_ALWAYS, .status = (status_), .answer = (text)}
 #define VPC_IS_KNOWN                                                                               \
     IMDS_GIVES_TOKEN, IMDS_GIVES("/latest/meta-data/instance-id", I1),                             \
         IMDS_GIVES("/latest/meta-data/placement/region", FAKE_REGION)
@@ -61,7 +59,7 @@ try_devices(struct fake *f, const char *devices, bool is_fresh)
     static const struct aws_params of_ocf_aws = {.client.metadata_url = FAKE_IMDS};
     OCF_CLEANUP(cib_done) struct cib c;
     FAKE_INSTANCE ctx;
-    struct err e = {0};
+    struct err e = {};
     char script[8192];
 
     (void)snprintf(script, sizeof(script),
@@ -75,13 +73,13 @@ try_devices(struct fake *f, const char *devices, bool is_fresh)
     fake_program("corosync-cmapctl", cmap);
     fake_program("crmadmin", "exit 0");
     fake_program("crm_attribute", "exit 0");
-    fake_instance_init(f, &ctx, NULL);
+    fake_instance_init(f, &ctx, nullptr);
     fake_instance_set_params(&ctx, &of_ocf_aws);
-    ctx.client.session = (struct aws_session){0};
+    ctx.client.session = (struct aws_session){};
     fake_env("AWS_EC2_METADATA_SERVICE_ENDPOINT", FAKE_IMDS);
     fake_env("AWS_ACCESS_KEY_ID", FAKE_KEY_ID);
     fake_env("AWS_SECRET_ACCESS_KEY", FAKE_SECRET);
-    ctx.deadline = deadline_in(&clock_system, NULL, 30000, -1);
+    ctx.deadline = deadline_in(&clock_system, nullptr, 30000, -1);
     assert_int_equal(cib_read(ctx.deadline, &c, &e), 0);
     ctx.deadline = fake_deadline(f, 30000);
     (void)fake_program_arguments();
@@ -167,7 +165,7 @@ wrong_maps_are_named_with_the_right_one(void **state)
 #define NODE_ATTRIBUTE "--node=n1\n--lifetime=forever\n--name=fencing-problem\n"
 
 static void
-instances_that_ec2_would_not_stop_are_named(void **state)
+instances_that_ec2_would_not_stop_are_named(void **)
 {
     static const char on_demand[] = "<R><spotInstanceRequestSet/></R>";
     static const struct {
@@ -177,7 +175,7 @@ instances_that_ec2_would_not_stop_are_named(void **state)
         const char *problem;
     } cases[] = {
         {DRY_RUN_SUCCEEDS, "<R><disableApiStop><value>false</value></disableApiStop></R>",
-         on_demand, NULL},
+         on_demand, nullptr},
         {ANSWERS("DryRun=true", 403, FAKE_EC2_ERROR("UnauthorizedOperation", "m")), "<R/>",
          on_demand, "ERROR: n1 cannot be fenced, IAM denies it; allow ec2:StopInstances for " I1},
         {DRY_RUN_SUCCEEDS, "<R><disableApiStop><value>true</value></disableApiStop></R>", on_demand,
@@ -190,14 +188,13 @@ instances_that_ec2_would_not_stop_are_named(void **state)
         {DRY_RUN_SUCCEEDS, "<R/>",
          "<R><spotInstanceRequestSet><item><type>persistent</type></item></spotInstanceRequestSet>"
          "</R>",
-         NULL},
+         nullptr},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        void *fixture = NULL;
-        const char *found = NULL;
-        const char *attributes = NULL;
+        void *fixture = nullptr;
+        const char *found = nullptr;
+        const char *attributes = nullptr;
 
         assert_int_equal(fake_setup(&fixture), 0);
         FAKE_SCRIPT((struct fake *)fixture, VPC_IS_KNOWN, cases[i].stop,
@@ -206,7 +203,7 @@ instances_that_ec2_would_not_stop_are_named(void **state)
                     BOTH_INSTANCES);
         found = try_devices(fixture, DEVICE("fence", "fence_ec2_instance", ""), true);
         attributes = fake_program_arguments();
-        if (cases[i].problem == NULL) {
+        if (cases[i].problem == nullptr) {
             assert_string_equal(found, "");
             assert_null(strstr(attributes, "fencing-problem"));
         } else {
@@ -271,18 +268,18 @@ static void
 fence_aws_is_tried_with_the_default_profile(void **state)
 {
     struct fake *f = *state;
-    struct device_client *client = NULL;
-    OCF_XML struct xml_document *x = NULL;
+    struct device_client *client = nullptr;
+    OCF_XML struct xml_document *x = nullptr;
     static const char text[] = DEVICE("fence", "fence_aws", "");
     FAKE_INSTANCE ctx;
 
-    fake_instance_init(f, &ctx, NULL);
-    assert_int_equal(xml_parse(text, strlen(text), &x, NULL), 0);
-    client = device_client_new(xml_root(x, NULL), &ctx.client);
+    fake_instance_init(f, &ctx, nullptr);
+    assert_int_equal(xml_parse(text, strlen(text), &x, nullptr), 0);
+    client = device_client_new(xml_root(x, nullptr), &ctx.client);
     assert_null(client->options.profile);
     device_client_free(client);
     fake_env("AWS_SHARED_CREDENTIALS_FILE", fake_file(f, "keys", KEYS("default", "AKIDGOOD")));
-    client = device_client_new(xml_root(x, NULL), &ctx.client);
+    client = device_client_new(xml_root(x, nullptr), &ctx.client);
     assert_string_equal(client->options.profile, "default");
     device_client_free(client);
 }
@@ -454,7 +451,7 @@ group_is_reported_unless_it_is_known_to_replace_nothing(void **state)
     FAKE_SCRIPT(f, VPC_IS_KNOWN, DRY_RUN_SUCCEEDS, MAY_NOT_READ,
                 ANSWERS("Action=DescribeInstances", 200, DESCRIBED(N2_WITH(IN_GROUP))));
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        const char *said = NULL;
+        const char *said = nullptr;
 
         FAKE_SCRIPT(f, {.body = "AutoScalingGroupNames.member.1=web",
                         .status = cases[i].status,

@@ -35,20 +35,19 @@ static const struct {
 };
 
 static void
-each_file_has_its_finding(void **state)
+each_file_has_its_finding(void **)
 {
-    OCF_CIB struct cib c = {0};
+    OCF_CIB struct cib c = {};
 
-    (void)state;
-    assert_int_equal(cib_parse(CIB, strlen(CIB), &c, NULL), 0);
+    assert_int_equal(cib_parse(CIB, strlen(CIB), &c, nullptr), 0);
     fake_program("test", "case $2 in /installed/*HanaSR.py) ;; *) exit 1 ;; esac");
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        OCF_FINDINGS struct findings found = {0};
-        const char *id = NULL;
+        OCF_FINDINGS struct findings found = {};
+        const char *id = nullptr;
 
         fake_program("cat", cases[i].cat);
-        hana_hook_check(&c, resource_find(&c, "hana"), deadline_in(&clock_system, NULL, 30000, -1),
-                        &found);
+        hana_hook_check(&c, resource_find(&c, "hana"),
+                        deadline_in(&clock_system, nullptr, 30000, -1), &found);
         id = found.n == 0 ? "" : found.items[0].kind->id;
         if (found.n > 1 || strcmp(id, cases[i].finding) != 0) {
             fail_msg("%s: found \"%s\"", cases[i].name, id);

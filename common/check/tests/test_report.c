@@ -4,7 +4,7 @@
 #include "check/report.h"
 #include "cluster/node_attribute.h"
 
-#define MANY 3000
+constexpr int MANY = 3000;
 
 static struct report_part *
 add_many(struct report *r, const char *resource, const char *id)
@@ -14,7 +14,7 @@ add_many(struct report *r, const char *resource, const char *id)
     for (uint64_t i = 0; i < MANY; i++) {
         (void)findings_add(&p->findings,
                            (const char *const[]){id, "kind", "many", "name", NUMBER(i), "table",
-                                                 "rtb-0123456789", NULL});
+                                                 "rtb-0123456789", nullptr});
     }
     return p;
 }
@@ -35,7 +35,7 @@ publish(struct report *r, struct report *ret)
 static bool
 has_answer(const struct report *r)
 {
-    return report_fact(report_find(r, PART_ANSWER, "web"), "answer", NULL) != NULL;
+    return report_fact(report_find(r, PART_ANSWER, "web"), "answer", nullptr) != nullptr;
 }
 
 static size_t
@@ -52,12 +52,11 @@ count(const struct report *r, const char *id)
 }
 
 static void
-report_with_many_links_loses_nothing_else(void **state)
+report_with_many_links_loses_nothing_else(void **)
 {
-    OCF_REPORT struct report own = {0};
-    OCF_REPORT struct report r = {0};
+    OCF_REPORT struct report own = {};
+    OCF_REPORT struct report r = {};
 
-    (void)state;
     FINDING(&add_many(&own, "vip", "link")->findings, "iam-denied");
     publish(&own, &r);
     assert_true(has_answer(&r));
@@ -66,12 +65,11 @@ report_with_many_links_loses_nothing_else(void **state)
 }
 
 static void
-report_with_many_problems_keeps_facts_and_worst_and_is_unknown(void **state)
+report_with_many_problems_keeps_facts_and_worst_and_is_unknown(void **)
 {
-    OCF_REPORT struct report own = {0};
-    OCF_REPORT struct report r = {0};
+    OCF_REPORT struct report own = {};
+    OCF_REPORT struct report r = {};
 
-    (void)state;
     FINDING(&add_many(&own, "vip", "route-table-denied")->findings, "iam-denied");
     publish(&own, &r);
     assert_true(has_answer(&r));
@@ -80,12 +78,11 @@ report_with_many_problems_keeps_facts_and_worst_and_is_unknown(void **state)
 }
 
 static void
-report_with_many_facts_keeps_the_answer_and_is_unknown(void **state)
+report_with_many_facts_keeps_the_answer_and_is_unknown(void **)
 {
-    OCF_REPORT struct report own = {0};
-    OCF_REPORT struct report r = {0};
+    OCF_REPORT struct report own = {};
+    OCF_REPORT struct report r = {};
 
-    (void)state;
     (void)add_many(&own, "vip", "fact");
     publish(&own, &r);
     assert_true(has_answer(&r));
@@ -94,12 +91,11 @@ report_with_many_facts_keeps_the_answer_and_is_unknown(void **state)
 }
 
 static void
-report_with_many_parts_is_unknown(void **state)
+report_with_many_parts_is_unknown(void **)
 {
-    OCF_REPORT struct report own = {0};
-    OCF_REPORT struct report r = {0};
+    OCF_REPORT struct report own = {};
+    OCF_REPORT struct report r = {};
 
-    (void)state;
     for (uint64_t i = 0; i < MANY / 2; i++) {
         FINDING(&report_add(&own, PART_NEEDS, NUMBER(i))->findings, "fact", "name", "", "value",
                 "");
@@ -118,5 +114,5 @@ main(void)
         cmocka_unit_test(report_with_many_parts_is_unknown),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -11,7 +11,7 @@
 static void
 assert_paths(const char *line, const char *expected)
 {
-    OCF_CLEANUP(start_paths_done) struct start_paths list = {0};
+    OCF_CLEANUP(start_paths_done) struct start_paths list = {};
     OCF_BUF struct buf words = BUF_INIT(65536);
 
     start_paths_of_command(&list, line);
@@ -24,7 +24,7 @@ assert_paths(const char *line, const char *expected)
 }
 
 static void
-start_paths_of_command_lines(void **state)
+start_paths_of_command_lines(void **)
 {
     static const char *const cases[][2] = {
         {"", ""},
@@ -41,7 +41,6 @@ start_paths_of_command_lines(void **state)
         {">", ""},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         assert_paths(cases[i][0], cases[i][1]);
     }
@@ -56,9 +55,8 @@ write_file(const char *path, const char *text)
 }
 
 static void
-start_paths_follow_shell_scripts(void **state)
+start_paths_follow_shell_scripts(void **)
 {
-    (void)state;
     if (!harness_private_mnt()) {
         skip_because("no mount namespace");
     }
@@ -71,12 +69,11 @@ start_paths_follow_shell_scripts(void **state)
 }
 
 static void
-start_paths_are_limited(void **state)
+start_paths_are_limited(void **)
 {
-    OCF_CLEANUP(start_paths_done) struct start_paths list = {0};
+    OCF_CLEANUP(start_paths_done) struct start_paths list = {};
     OCF_BUF struct buf line = BUF_INIT(65536);
 
-    (void)state;
     for (int i = 0; i < 1000; i++) {
         buf_addf(&line, "/nonexistent/%d ", i);
     }
@@ -93,5 +90,5 @@ main(void)
         cmocka_unit_test(start_paths_are_limited),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -18,11 +18,10 @@ static const char *const directories[] = {"etc", "etc/systemd", "etc/systemd/sys
 static char root[] = "/tmp/test_system_services.XXXXXX";
 
 static int
-create_root(void **state)
+create_root(void **)
 {
-    int rc = mkdtemp(root) == NULL ? -1 : chdir(root);
+    int rc = mkdtemp(root) == nullptr ? -1 : chdir(root);
 
-    (void)state;
     for (size_t i = 0; rc == 0 && i < ARRAY_LEN(directories); i++) {
         rc = mkdir(directories[i], 0700);
     }
@@ -30,9 +29,8 @@ create_root(void **state)
 }
 
 static int
-remove_root(void **state)
+remove_root(void **)
 {
-    (void)state;
     for (size_t i = ARRAY_LEN(directories); i > 0; i--) {
         (void)rmdir(directories[i - 1]);
     }
@@ -44,15 +42,15 @@ static const char *
 found(const char *resource, const char *unit)
 {
     static char text[1024];
-    OCF_CIB struct cib c = {0};
-    struct findings findings = {0};
+    OCF_CIB struct cib c = {};
+    struct findings findings = {};
     char link[PATH_MAX];
 
     (void)snprintf(text, sizeof(text),
                    "<cib><configuration><nodes/><resources><primitive id='r' class='ocf' %s"
                    "</primitive></resources></configuration><status/></cib>",
                    resource);
-    assert_int_equal(cib_parse(text, strlen(text), &c, NULL), 0);
+    assert_int_equal(cib_parse(text, strlen(text), &c, nullptr), 0);
     (void)snprintf(link, sizeof(link), "%s/%s", directories[ARRAY_LEN(directories) - 1], unit);
     /* The link leads to a file of the node, which is not below the root. */
     assert_int_equal(symlink("/none/unit.service", link), 0);
@@ -69,7 +67,7 @@ found(const char *resource, const char *unit)
 }
 
 static void
-units_of_each_distribution_are_reported(void **state)
+units_of_each_distribution_are_reported(void **)
 {
     static const char *const cases[][3] = {
         {HEARTBEAT("pgsql"), "postgresql.service", "unit-beside-cluster postgresql"},
@@ -87,16 +85,14 @@ units_of_each_distribution_are_reported(void **state)
         {OWN("unit", "a\\x2db.service"), "a\\x2db.service", "unit-enabled a\\x2db.service"},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         assert_string_equal(found(cases[i][0], cases[i][1]), cases[i][2]);
     }
 }
 
 static void
-units_of_other_services_are_not_reported(void **state)
+units_of_other_services_are_not_reported(void **)
 {
-    (void)state;
     assert_string_equal(found(HEARTBEAT("pgsql"), "postgresql-exporter.service"), "");
     assert_string_equal(found(HEARTBEAT("pgsql"), "mariadb.service"), "");
     assert_string_equal(found(HEARTBEAT("Dummy"), "nginx.service"), "");

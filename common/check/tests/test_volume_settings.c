@@ -35,16 +35,16 @@ static const char *
 check_with_defaults(const char *resources, const char *defaults)
 {
     static char text[4096];
-    OCF_CLEANUP(cib_done) struct cib c = {0};
-    struct findings findings = {0};
-    struct err e = {0};
+    OCF_CLEANUP(cib_done) struct cib c = {};
+    struct findings findings = {};
+    struct err e = {};
 
     (void)snprintf(text, sizeof(text),
                    "echo \"<configuration><nodes/><resources>%s</resources>"
                    "<op_defaults>" META("%s") "</op_defaults></configuration>\"",
                    resources, defaults);
     fake_program("cibadmin", text);
-    assert_int_equal(cib_read(deadline_in(&clock_system, NULL, 30000, -1), &c, &e), 0);
+    assert_int_equal(cib_read(deadline_in(&clock_system, nullptr, 30000, -1), &c, &e), 0);
     volume_settings_check(&c, &findings);
     return fake_instance_print(&findings);
 }
@@ -56,7 +56,7 @@ check(const char *resources)
 }
 
 static void
-a_mounted_volume_needs_a_monitor_that_reaches_the_disk_and_fences(void **state)
+a_mounted_volume_needs_a_monitor_that_reaches_the_disk_and_fences(void **)
 {
     static const char *const wrong[] = {
         DISK("", ""),
@@ -73,7 +73,6 @@ a_mounted_volume_needs_a_monitor_that_reaches_the_disk_and_fences(void **state)
             PAIR("directory", "/none/a")) "</primitive>",
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(wrong); i++) {
         assert_string_equal(
             check(wrong[i]), UNNOTICED
@@ -82,7 +81,7 @@ a_mounted_volume_needs_a_monitor_that_reaches_the_disk_and_fences(void **state)
 }
 
 static void
-each_way_to_write_the_check_counts(void **state)
+each_way_to_write_the_check_counts(void **)
 {
     static const char *const right[] = {
         DISK("", FENCES("20")),
@@ -93,7 +92,6 @@ each_way_to_write_the_check_counts(void **state)
         "<template id='t' type='Filesystem'>" FENCES("20") "</template><primitive template='t'/>",
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(right); i++) {
         assert_string_equal(check(right[i]), "");
     }
@@ -103,9 +101,8 @@ each_way_to_write_the_check_counts(void **state)
 }
 
 static void
-mounts_without_data_on_a_volume_need_no_check(void **state)
+mounts_without_data_on_a_volume_need_no_check(void **)
 {
-    (void)state;
     assert_string_equal(check(DISK(PAIR("fstype", "efs"), "")), "");
     assert_string_equal(check(DISK(PAIR("fstype", "nfs4"), "")), "");
     assert_string_equal(check(DISK(PAIR("options", "noatime,ro"), "")), "");
@@ -114,7 +111,7 @@ mounts_without_data_on_a_volume_need_no_check(void **state)
 }
 
 static void
-a_replicated_database_needs_a_check_of_its_volume_on_each_node(void **state)
+a_replicated_database_needs_a_check_of_its_volume_on_each_node(void **)
 {
 #define DB POSTGRESQL("/none/a/db")
     static const char *const wrong[] = {
@@ -127,7 +124,6 @@ a_replicated_database_needs_a_check_of_its_volume_on_each_node(void **state)
         "<master>" RESOURCE("db", "pgsql", PAIR("pgdata", "/none/a/db"), "") "</master>",
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(wrong); i++) {
         assert_string_equal(check(wrong[i]), UNNOTICED
                             "at /none/a/db of db: pcs resource create data-check "
@@ -140,17 +136,15 @@ a_replicated_database_needs_a_check_of_its_volume_on_each_node(void **state)
 }
 
 static void
-the_file_systems_of_the_node_decide_where_the_directories_exist(void **state)
+the_file_systems_of_the_node_decide_where_the_directories_exist(void **)
 {
-    (void)state;
     assert_string_equal(check(POSTGRESQL("/proc/self/fd") CHECK("/proc/self/task")), "");
     assert_non_null(strstr(check(POSTGRESQL("/proc/self") CHECK("/")), UNNOTICED));
 }
 
 static void
-a_check_in_the_data_directory_of_postgresql_is_reported(void **state)
+a_check_in_the_data_directory_of_postgresql_is_reported(void **)
 {
-    (void)state;
     assert_string_equal(check(POSTGRESQL("/none/a/") CHECK("/none/a")),
                         "WARNING: check writes into the data directory of db, so pg_rewind fails; "
                         "check another directory of the volume, or move the data to a "
@@ -158,10 +152,9 @@ a_check_in_the_data_directory_of_postgresql_is_reported(void **state)
 }
 
 static void
-hana_has_two_volumes(void **state)
+hana_has_two_volumes(void **)
 {
 #define HANA PROMOTABLE(RESOURCE("hana", "SAPHana", PAIR("SID", "XX0"), ""))
-    (void)state;
     assert_string_equal(check(HANA CHECK("/hana/data") CHECK("/hana/log")), "");
     assert_string_equal(check(HANA CHECK("/hana/data")), UNNOTICED
                         "at /hana/log/XX0 of hana: pcs resource create log-check "
@@ -170,10 +163,9 @@ hana_has_two_volumes(void **state)
 }
 
 static void
-drbd_needs_a_check_beside_it_and_none_on_top(void **state)
+drbd_needs_a_check_beside_it_and_none_on_top(void **)
 {
 #define DRBD PROMOTABLE(RESOURCE("mirror", "drbd", "", "")) DISK(PAIR("device", "/dev/drbd0"), "")
-    (void)state;
     assert_string_equal(check(DRBD), UNNOTICED
                         "below mirror; check a second partition of that volume by a clone of "
                         "ocf:heartbeat:Filesystem with force_clones=true " ADVICE "\n");
@@ -181,11 +173,10 @@ drbd_needs_a_check_beside_it_and_none_on_top(void **state)
 }
 
 static void
-a_check_on_top_of_drbd_is_reported(void **state)
+a_check_on_top_of_drbd_is_reported(void **)
 {
 #define ON_DRBD(more) DISK(PAIR("device", "/dev/drbd/by-res/a/0"), more)
 #define MIRROR        PROMOTABLE(RESOURCE("mirror", "drbd", "", "")) CHECK("/none/b")
-    (void)state;
     assert_non_null(strstr(check(MIRROR ON_DRBD(FENCES("20"))), "disk can fence the surviving"));
     assert_non_null(strstr(check(MIRROR ON_DRBD("") BIND("/none/a/b", FENCES("20"))),
                            "check can fence the surviving"));
@@ -195,13 +186,12 @@ a_check_on_top_of_drbd_is_reported(void **state)
 }
 
 static void
-a_check_that_fails_on_a_full_volume_is_reported(void **state)
+a_check_that_fails_on_a_full_volume_is_reported(void **)
 {
 #define BY(provider, pairs, level)                                                                 \
     CLONE("<primitive id='check' type='Filesystem' provider='" provider "'>" PARAMETERS(pairs)     \
               FENCES(level) "</primitive>")
 #define BOUND PAIR("device", "/none/a") PAIR("options", "bind")
-    (void)state;
     assert_string_equal(
         check(BY("heartbeat", BOUND, "20")),
         "WARNING: check fences a healthy node when the volume of /none/a is full: " MODIFY(

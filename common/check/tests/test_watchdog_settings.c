@@ -40,20 +40,20 @@ check(struct fake *f, const char *changes)
         "mkdir $(dirname " ENABLED "); ln -s /lib/systemd/system/sbd.service " ENABLED "\n"
         "%s\n";
     static char text[4096];
-    const struct deadline d = deadline_in(&clock_system, NULL, 30000, -1);
+    const struct deadline d = deadline_in(&clock_system, nullptr, 30000, -1);
     OCF_BUF struct buf output = BUF_INIT(sizeof(text));
-    OCF_CLEANUP(cib_done) struct cib c = {0};
-    struct findings findings = {0};
+    OCF_CLEANUP(cib_done) struct cib c = {};
+    struct findings findings = {};
     struct watchdog_node node;
-    struct err e = {0};
+    struct err e = {};
 
     (void)snprintf(text, sizeof(text), form, f->dir, changes);
-    if (cib_ask((const char *[]){"sh", "-c", text, NULL}, d, &output, &e) < 0) {
+    if (cib_ask((const char *[]){"sh", "-c", text, nullptr}, d, &output, &e) < 0) {
         fail_msg("%s: %s", e.text, buf_str(&output));
     }
     (void)snprintf(text, sizeof(text), "cat %s/etc/cib.xml", f->dir);
     fake_program("cibadmin", text);
-    assert_int_equal(cib_read(d, &c, &e) < 0, strstr(changes, NO_CLUSTER) != NULL);
+    assert_int_equal(cib_read(d, &c, &e) < 0, strstr(changes, NO_CLUSTER) != nullptr);
     (void)snprintf(text, sizeof(text), "%s/etc", f->dir);
     node = watchdog_node_read(text);
     watchdog_check(&c, &node, &findings);
@@ -146,7 +146,7 @@ each_wrong_setting_is_named_with_its_value_and_limit(void **state)
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         const char *text = check(*state, cases[i].changes);
 
-        if (strstr(text, cases[i].says) == NULL || strchr(text, '\n') != strrchr(text, '\n')) {
+        if (strstr(text, cases[i].says) == nullptr || strchr(text, '\n') != strrchr(text, '\n')) {
             fail_msg("not only \"%s\" in: %s", cases[i].says, text);
         }
     }
@@ -192,7 +192,7 @@ rules_agree_with_the_ready_configurations(void **state)
         assert_non_null(
             strstr(check_ready(*state, settings[i], ": $((start_delay -= 1))"), "is reset twice"));
         /* The script allows for a quorum device even if the cluster has three nodes. */
-        if (strstr(settings[i], "nodes=2") != NULL) {
+        if (strstr(settings[i], "nodes=2") != nullptr) {
             assert_non_null(
                 strstr(check_ready(*state, settings[i], ": $((stonith_watchdog_timeout -= 1))"),
                        "a reset takes longer"));

@@ -20,7 +20,7 @@ main(int argc, char **argv)
         q.protocol--;
     }
     q.port = (uint16_t)port;
-    a = ask_service(&q, deadline_in(&clock_system, NULL, 8000, -1));
+    a = ask_service(&q, deadline_in(&clock_system, nullptr, 8000, -1));
     (void)printf("%s%s%s%s\n", ask_result_name(a.result), a.result == ASK_FAILING ? " " : "",
                  a.result == ASK_FAILING ? a.code : "", a.rejects_login ? " rejects-login" : "");
     return 0;

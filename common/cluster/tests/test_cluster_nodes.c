@@ -42,7 +42,7 @@
 static struct deadline
 soon(void)
 {
-    return deadline_in(&clock_system, NULL, 30000, -1);
+    return deadline_in(&clock_system, nullptr, 30000, -1);
 }
 
 static void
@@ -58,12 +58,11 @@ assert_node(const struct cluster_nodes *all, const char *name, const char *addre
 }
 
 static void
-cluster_nodes_read_joins_corosync_and_the_configuration(void **state)
+cluster_nodes_read_joins_corosync_and_the_configuration(void **)
 {
-    OCF_CLEANUP(cluster_nodes_done) struct cluster_nodes all = {0};
-    struct err e = {0};
+    OCF_CLEANUP(cluster_nodes_done) struct cluster_nodes all = {};
+    struct err e = {};
 
-    (void)state;
     fake_program("corosync-cmapctl", CMAP);
     fake_program("cibadmin", CIB);
     fake_program("getent", "echo '10.0.6.10       STREAM n3.example'");
@@ -90,12 +89,11 @@ cluster_nodes_read_joins_corosync_and_the_configuration(void **state)
 }
 
 static void
-cluster_nodes_read_needs_only_one_of_both(void **state)
+cluster_nodes_read_needs_only_one_of_both(void **)
 {
-    struct cluster_nodes all = {0};
-    struct err e = {0};
+    struct cluster_nodes all = {};
+    struct err e = {};
 
-    (void)state;
     fake_program("getent", "exit 2");
     fake_program("corosync-cmapctl", CMAP);
     fake_program("cibadmin", "exit 102");
@@ -132,12 +130,11 @@ cluster_nodes_read_needs_only_one_of_both(void **state)
     " 'runtime.totem.pg.mrp.srp.members." id ".status (str) = " status "'"
 
 static void
-members_of_corosync_2_are_known(void **state)
+members_of_corosync_2_are_known(void **)
 {
-    OCF_CLEANUP(cluster_nodes_done) struct cluster_nodes all = {0};
-    struct err e = {0};
+    OCF_CLEANUP(cluster_nodes_done) struct cluster_nodes all = {};
+    struct err e = {};
 
-    (void)state;
     fake_program("corosync-cmapctl",
                  CMAP_OF("'nodelist.node.0.nodeid (u32) = 1' "
                          "'nodelist.node.0.ring0_addr (str) = n1' "
@@ -154,7 +151,7 @@ members_of_corosync_2_are_known(void **state)
 }
 
 static void
-node_without_a_number_has_that_of_its_address(void **state)
+node_without_a_number_has_that_of_its_address(void **)
 {
 #define NODE "'nodelist.node.0.ring0_addr (str) = 172.31.0.10'"
     static const struct {
@@ -168,10 +165,9 @@ node_without_a_number_has_that_of_its_address(void **state)
          "echo '<nodes><node id=\"740229130\" uname=\"n1\"/></nodes>'"},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        OCF_CLEANUP(cluster_nodes_done) struct cluster_nodes all = {0};
-        struct err e = {0};
+        OCF_CLEANUP(cluster_nodes_done) struct cluster_nodes all = {};
+        struct err e = {};
 
         fake_program("corosync-cmapctl", cases[i].cmap);
         fake_program("cibadmin", cases[i].cib);

@@ -260,7 +260,7 @@ who_is(const struct identity_instance *i)
 {
     enum who who = TRUE_ONE;
 
-    while (who < NOBODY && (i == NULL || i->id != ids[who])) {
+    while (who < NOBODY && (i == nullptr || i->id != ids[who])) {
         who++;
     }
     return who;
@@ -509,12 +509,11 @@ copy_stays_in_its_vpc(const struct world *w, const struct outcome *o)
 
 /* A copy in the VPC of its original has new addresses, so its records have other ones. */
 static enum truth
-copy_with_new_addresses_leaves_the_original_alone(const struct world *w, const struct outcome *o)
+copy_with_new_addresses_leaves_the_original_alone(const struct world *w, const struct outcome *)
 {
     struct identity result;
     struct view v;
 
-    (void)o;
     if (w->search != SEARCH_WORKS || w->record != USUAL_RECORD || recorded(w) != PREDECESSOR ||
         n_interfaces(w) == 0 || n_held(w, PREDECESSOR) > 0) {
         return NOT_CONCERNED;
@@ -656,10 +655,7 @@ struct property {
     struct world counterexample;
 };
 
-#define PROPERTY(function)                                                                         \
-    {                                                                                              \
-        .name = #function, .check = (function)                                                     \
-    }
+#define PROPERTY(function) {.name = #function, .check = (function)}
 
 static struct property properties[] = {
     PROPERTY(node_with_an_address_is_never_mistaken),
@@ -739,15 +735,14 @@ check_all_clusters(struct world w)
 
 /* Group fixture: play each world once, for all properties. */
 static int
-check_all_worlds(void **state)
+check_all_worlds(void **)
 {
-    struct world w = {0};
+    struct world w = {};
     const struct digit digits[] = {
         {&w.asker, N_ASKERS},           {&w.link, N_LINKS},    {&w.true_life, N_LIVES},
         {&w.predecessor_life, N_LIVES}, {&w.stranger_life, 2}, {&w.stranger_place, 3},
         {&w.stranger_addresses, 3},     {&w.n_detached, 3},    {&w.predecessor_addresses, 3}};
 
-    (void)state;
     do {
         if (is_possible_network(&w)) {
             check_all_clusters(w);
@@ -787,5 +782,5 @@ main(void)
                                        .test_func = property_holds_in_every_world,
                                        .initial_state = &properties[i]};
     }
-    return cmocka_run_group_tests(tests, check_all_worlds, NULL);
+    return cmocka_run_group_tests(tests, check_all_worlds, nullptr);
 }

@@ -9,23 +9,22 @@
     "<constraints/></configuration><status/></cib>"
 
 static void
-term_doubles_with_each_written_renewal_until_a_change(void **state)
+term_doubles_with_each_written_renewal_until_a_change(void **)
 {
     static const uint64_t terms[] = {80, 160, 320, 640, 640};
     const struct lease_constraint ban = {.resource = "web", .node = "n1", .score = "-INFINITY"};
-    OCF_CIB struct cib c = {0};
-    struct lease l = {0};
-    struct err e = {0};
+    OCF_CIB struct cib c = {};
+    struct lease l = {};
+    struct err e = {};
 
-    (void)state;
     assert_int_equal(cib_parse(EMPTY_CIB, strlen(EMPTY_CIB), &c, &e), 0);
     fake_program("cibadmin", "exit 0");
     assert_int_equal(lease_take(&l, "drain n1", &e), 0);
     for (size_t i = 0; i < ARRAY_LEN(terms); i++) {
         fake_program("cibadmin", "exit 102");
-        assert_int_equal(lease_constrain(&l, &c, NULL, 0, &e), -ERR_SYSTEM);
+        assert_int_equal(lease_constrain(&l, &c, nullptr, 0, &e), -ERR_SYSTEM);
         fake_program("cibadmin", "exit 0");
-        assert_int_equal(lease_constrain(&l, &c, NULL, 0, &e), 0);
+        assert_int_equal(lease_constrain(&l, &c, nullptr, 0, &e), 0);
         assert_int_equal(l.term_s, terms[i]);
     }
     assert_int_equal(lease_constrain(&l, &c, &ban, 1, &e), 0);

@@ -9,27 +9,26 @@
 
 #define QUERY "--query\n--lifetime=reboot\n--quiet\n--name="
 
-#define MINUTE_MS 60000
+constexpr int MINUTE_MS = 60000;
 
 static struct deadline
 in_ms(uint64_t ms)
 {
-    return deadline_in(&clock_system, NULL, ms, -1);
+    return deadline_in(&clock_system, nullptr, ms, -1);
 }
 
 static void
-node_attribute_set_passes_name_and_value(void **state)
+node_attribute_set_passes_name_and_value(void **)
 {
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     fake_program("attrd_updater", "exit 0");
     fake_program("crm_attribute", "echo i-1");
     assert_int_equal(node_attribute_set("fencing-n1", "i-1 \"stops\"; $HOME", in_ms(MINUTE_MS), &e),
                      0);
     assert_string_equal(fake_program_arguments(),
                         QUERY "fencing-n1\n--name=fencing-n1\n--update=i-1 \"stops\"; $HOME\n");
-    assert_int_equal(node_attribute_set("fencing-n1", NULL, in_ms(MINUTE_MS), &e), 0);
+    assert_int_equal(node_attribute_set("fencing-n1", nullptr, in_ms(MINUTE_MS), &e), 0);
     assert_string_equal(fake_program_arguments(), "--name=fencing-n1\n--delete\n");
 }
 
@@ -42,7 +41,7 @@ node_attribute_set_passes_name_and_value(void **state)
 static const char *
 set_absent(const char *attrd_updater, const char *value)
 {
-    struct err e = {0};
+    struct err e = {};
 
     fake_program("crm_attribute", "exit 105");
     fake_program("crm_node", "echo n1");
@@ -52,11 +51,10 @@ set_absent(const char *attrd_updater, const char *value)
 }
 
 static void
-node_attribute_set_writes_a_lost_value_again(void **state)
+node_attribute_set_writes_a_lost_value_again(void **)
 {
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     assert_string_equal(set_absent(HELD("n1", "1"), "1"), "--update=1\n--name=a\n--refresh\n");
     assert_string_equal(set_absent(HELD("n1", "b &quot;c&quot;"), "b \"c\""),
                         "--update=b \"c\"\n--name=a\n--refresh\n");
@@ -70,7 +68,7 @@ node_attribute_set_writes_a_lost_value_again(void **state)
 
 /* A refresh can undo the change of any attribute on another node. */
 static void
-node_attribute_set_does_not_refresh_for_a_new_value(void **state)
+node_attribute_set_does_not_refresh_for_a_new_value(void **)
 {
     static const char *const answers[] = {
         BY_FORMAT("exit 78", "exit 0"),
@@ -81,7 +79,6 @@ node_attribute_set_does_not_refresh_for_a_new_value(void **state)
         HELD("n10", "1"),
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(answers); i++) {
         assert_string_equal(set_absent(answers[i], "1"), "--update=1\n");
     }
@@ -90,11 +87,10 @@ node_attribute_set_does_not_refresh_for_a_new_value(void **state)
 
 /* Pacemaker does not escape other characters safely, and AWS sends some of the texts. */
 static void
-node_attribute_set_converts_the_value_to_ascii(void **state)
+node_attribute_set_converts_the_value_to_ascii(void **)
 {
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     fake_program("attrd_updater", "exit 0");
     fake_program("crm_attribute", "echo spot");
     assert_int_equal(
@@ -105,11 +101,10 @@ node_attribute_set_converts_the_value_to_ascii(void **state)
 }
 
 static void
-node_attribute_set_permanent_names_the_node(void **state)
+node_attribute_set_permanent_names_the_node(void **)
 {
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     fake_program("crm_attribute", "exit 0");
     assert_int_equal(
         node_attribute_set_permanent("n1", "ec2-instance", "i-1", in_ms(MINUTE_MS), &e), 0);
@@ -122,11 +117,10 @@ node_attribute_set_permanent_names_the_node(void **state)
 }
 
 static void
-node_attribute_set_reports_what_failed(void **state)
+node_attribute_set_reports_what_failed(void **)
 {
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     fake_program("crm_attribute", "exit 102");
     fake_program("attrd_updater", "exit 102");
     assert_true(node_attribute_set("fencing-n1", "x", in_ms(MINUTE_MS), &e) < 0);
@@ -143,15 +137,14 @@ node_attribute_set_reports_what_failed(void **state)
 
 /* The tools would succeed well within their own time limit, but after the end of the action. */
 static void
-node_attribute_set_gives_up_at_the_deadline_of_the_action(void **state)
+node_attribute_set_gives_up_at_the_deadline_of_the_action(void **)
 {
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     fake_program("crm_attribute", "exec sleep 1");
     fake_program("attrd_updater", "exec sleep 1");
     assert_int_equal(node_attribute_set("vpn-a", "1", in_ms(50), &e), -ERR_TIMEOUT);
-    assert_int_equal(node_attribute_set("vpn-a", NULL, in_ms(50), &e), -ERR_TIMEOUT);
+    assert_int_equal(node_attribute_set("vpn-a", nullptr, in_ms(50), &e), -ERR_TIMEOUT);
     assert_int_equal(node_attribute_set_permanent("n1", "a", "1", in_ms(50), &e), -ERR_TIMEOUT);
     (void)fake_program_arguments();
 }
@@ -184,7 +177,7 @@ add_value(void *arg, const char *node, const char *value)
 }
 
 static void
-node_attribute_each_tells_values_from_absence_and_from_failure(void **state)
+node_attribute_each_tells_values_from_absence_and_from_failure(void **)
 {
     static const struct {
         const char *name;
@@ -209,10 +202,9 @@ node_attribute_each_tells_values_from_absence_and_from_failure(void **state)
         {"other elements", "echo '<pacemaker-result><a/></pacemaker-result>'", -ERR_MALFORMED, ""},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         OCF_BUF struct buf values = BUF_INIT(NODE_DATA_MAX);
-        struct err e = {0};
+        struct err e = {};
         int rc = 0;
 
         fake_program("attrd_updater", cases[i].program);

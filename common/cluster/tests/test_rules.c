@@ -17,7 +17,7 @@
     "<nvpair name='region' value='osaka'/></instance_attributes></node></nodes>"
 
 static void
-parameter_is_that_of_the_node(void **state)
+parameter_is_that_of_the_node(void **)
 {
     static const struct {
         const char *sets, *on_n1, *on_n2;
@@ -35,11 +35,10 @@ parameter_is_that_of_the_node(void **state)
         {SET("", RULE("and", IS("#id", "eq", "1")), "ruled") PLAIN, "unknown", "unknown"},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         OCF_BUF struct buf text = BUF_INIT(CIB_OUTPUT_MAX);
-        OCF_CLEANUP(cib_done) struct cib c = {0};
-        struct err e = {0};
+        OCF_CLEANUP(cib_done) struct cib c = {};
+        struct err e = {};
 
         BUF_CAT(&text, "<cib><configuration>" NODES "<resources><primitive id='vip'>",
                 cases[i].sets, "</primitive></resources></configuration><status/></cib>");
@@ -47,7 +46,7 @@ parameter_is_that_of_the_node(void **state)
         for (int n = 0; n < 2; n++) {
             const char *value = rules_parameter(&c, xml_first(c.resources), n ? "n2" : "n1", "ip");
 
-            assert_string_equal(value == NULL ? "unknown" : value,
+            assert_string_equal(value == nullptr ? "unknown" : value,
                                 n ? cases[i].on_n2 : cases[i].on_n1);
         }
     }
@@ -58,7 +57,7 @@ parameter_is_that_of_the_node(void **state)
 #define NEVER "score='-INFINITY'"
 
 static void
-only_a_rule_on_permanent_attributes_excludes(void **state)
+only_a_rule_on_permanent_attributes_excludes(void **)
 {
     static const struct {
         const char *constraint;
@@ -74,11 +73,10 @@ only_a_rule_on_permanent_attributes_excludes(void **state)
         {"<rsc_location rsc='vip' node='n1' " NEVER "/>", false, false},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         OCF_BUF struct buf text = BUF_INIT(CIB_OUTPUT_MAX);
-        OCF_CLEANUP(cib_done) struct cib c = {0};
-        struct err e = {0};
+        OCF_CLEANUP(cib_done) struct cib c = {};
+        struct err e = {};
 
         BUF_CAT(&text,
                 "<cib><configuration>" NODES "<resources><group id='web'><primitive id='vip'/>"
@@ -98,5 +96,5 @@ main(void)
         cmocka_unit_test(only_a_rule_on_permanent_attributes_excludes),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

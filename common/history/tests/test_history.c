@@ -49,9 +49,9 @@ static void
 see(struct scene s)
 {
     OCF_BUF struct buf text = BUF_INIT(NODE_DATA_MAX);
-    OCF_CIB struct cib c = {0};
+    OCF_CIB struct cib c = {};
 
-    BUF_CAT(&text, "<cib dc-uuid='", s.n1_state == NULL ? "1" : "2",
+    BUF_CAT(&text, "<cib dc-uuid='", s.n1_state == nullptr ? "1" : "2",
             "'><configuration><nodes/><resources><primitive id='web' class='ocf' type='Dummy'>",
             "<meta_attributes><nvpair name='target-role' value='", s.role ?: "Started",
             "'/><nvpair name='resource-stickiness' value='100'/></meta_attributes></primitive>",
@@ -62,17 +62,17 @@ see(struct scene s)
                  "<node_state uname='n%d' %s><lrm><lrm_resources><lrm_resource id='web'>%s"
                  "</lrm_resource><lrm_resource id='mail'>%s</lrm_resource></lrm_resources></lrm>"
                  "</node_state>",
-                 i, i == 1 && s.n1_state != NULL ? s.n1_state : ONLINE,
+                 i, i == 1 && s.n1_state != nullptr ? s.n1_state : ONLINE,
                  (i == 1 ? s.n1 : s.n2) ?: "", (i == 1 ? s.mail : s.mail_on_n2) ?: "");
     }
     buf_adds(&text, "</status></cib>");
-    assert_int_equal(cib_parse(text.data, text.len, &c, NULL), 0);
+    assert_int_equal(cib_parse(text.data, text.len, &c, nullptr), 0);
     observe_cib(memory(),
                 &(struct sight){&c, s.at_ms, true, true, 6600, record_root(&verbs), s.ring_ms});
     buf_done(&text);
     xml_write(record_root(&h), &text);
     history_done(&h);
-    assert_int_equal(record_merge(&h, text.data, NULL), 0);
+    assert_int_equal(record_merge(&h, text.data, nullptr), 0);
 }
 
 #define SEE(...) see((struct scene){.at_ms = __VA_ARGS__})
@@ -88,9 +88,8 @@ assert_told(size_t i, const char *expected)
 }
 
 static int
-running_on_n1(void **state)
+running_on_n1(void **)
 {
-    (void)state;
     history_done(&h);
     history_done(&verbs);
     RECORD_ADD(record_root(&h), "state", "version", "1");
@@ -99,9 +98,8 @@ running_on_n1(void **state)
 }
 
 static void
-a_move_keeps_its_cause_after_the_constraint_is_gone(void **state)
+a_move_keeps_its_cause_after_the_constraint_is_gone(void **)
 {
-    (void)state;
     SEE(100700, START(10), .constraints = PREFER("cli-prefer-web", "n2"));
     SEE(101400, STOP(100));
     SEE(105000, STOP(100), START(101));
@@ -136,9 +134,8 @@ a_move_explains_a_restart_only_if_it_was_cleared_on_the_way(void **state)
                                                              10000)
 
 static void
-a_reload_is_no_restart(void **state)
+a_reload_is_no_restart(void **)
 {
-    (void)state;
     SEE(60000, WITH_DIGESTS(10, "a", "x"));
     SEE(70100, PENDING("monitor"));
     SEE(75000, WITH_DIGESTS(70, "b", "x"));
@@ -150,9 +147,8 @@ a_reload_is_no_restart(void **state)
 }
 
 static void
-a_constraint_for_a_third_node_is_no_cause(void **state)
+a_constraint_for_a_third_node_is_no_cause(void **)
 {
-    (void)state;
     SEE(100000, START(10), .constraints = PREFER("cli-prefer-web", "n3"));
     SEE(105000, STOP(100), START(101));
     assert_told(0, "web switched over from n1 to n2; outage 1.5 s\n    cause: not known\n");
@@ -173,11 +169,11 @@ a_constraint_is_a_cause_only_if_it_moves_the_service(void **state)
         const char *constraints;
         const char *cause; /* NULL if there is none */
     } cases[] = {
-        {BAN_IF(NAME("ne", "n1") NAME("ne", "n2")), NULL},
-        {BAN_IF(NAME("eq", "n1") "<expression attribute='ill' operation='defined'/>"), NULL},
-        {BAN_IF(NAME("eq", "n1") "<date_expression operation='gt' start='2099-01-01'/>"), NULL},
-        {SCORE("weak", "n2", "50"), NULL},
-        {SCORE("second", "n2", "500") SCORE("first", "n1", "600"), NULL},
+        {BAN_IF(NAME("ne", "n1") NAME("ne", "n2")), nullptr},
+        {BAN_IF(NAME("eq", "n1") "<expression attribute='ill' operation='defined'/>"), nullptr},
+        {BAN_IF(NAME("eq", "n1") "<date_expression operation='gt' start='2099-01-01'/>"), nullptr},
+        {SCORE("weak", "n2", "50"), nullptr},
+        {SCORE("second", "n2", "500") SCORE("first", "n1", "600"), nullptr},
         {SCORE("strong", "n2", "500") SCORE("weak", "n1", "50"), "strong"},
         {BAN_IF(NAME("ne", "n2") NAME("ne", "n3")), "rule"},
         {"<rsc_location id='cli-ban-web' rsc='web'><rule score='-INFINITY'>" NAME(
@@ -235,9 +231,8 @@ a_restart_is_blamed_on_a_dependency_only_if_that_has_restarted(void **state)
 #define TOGETHER "<rsc_colocation id='c' rsc='mail' with-rsc='web' score='INFINITY'/>"
 
 static void
-a_new_resource_that_is_disabled_stops_nothing(void **state)
+a_new_resource_that_is_disabled_stops_nothing(void **)
 {
-    (void)state;
     SEE(100000, START(10), .constraints = TOGETHER, .more = MAIL(DISABLED));
     SEE(200000, START(10), .constraints = TOGETHER, .more = MAIL(DISABLED));
     assert_int_equal(h.n, 0);
@@ -246,9 +241,8 @@ a_new_resource_that_is_disabled_stops_nothing(void **state)
 }
 
 static void
-a_stop_of_a_follower_is_no_stop_of_the_service(void **state)
+a_stop_of_a_follower_is_no_stop_of_the_service(void **)
 {
-    (void)state;
     SEE(60000, START(10), .constraints = TOGETHER, .more = MAIL(""), .mail = MAIL_DID("start", 55));
     SEE(200000, START(10), .constraints = TOGETHER, .more = MAIL(DISABLED),
         .mail = MAIL_DID("stop", 100));
@@ -259,13 +253,12 @@ a_stop_of_a_follower_is_no_stop_of_the_service(void **state)
 }
 
 static void
-a_fencing_is_not_blamed_for_the_action_that_it_has_waited_for(void **state)
+a_fencing_is_not_blamed_for_the_action_that_it_has_waited_for(void **)
 {
     static const char slow[] =
         "<lrm_rsc_op id='mail_last_0' operation='start' call-id='9' rc-code='0' op-status='0'"
         " interval='0' last-rc-change='95' exec-time='150000'/>";
 
-    (void)state;
     SEE(245200, START(10), .n1_state = LOST, .ring_ms = 100000, .mail_on_n2 = slow);
     troubles_note_fencing(memory(), &(struct fencing){"n1", "n2", "", "n2", 250000});
     SEE(255000, "", START(250), FENCED);
@@ -275,9 +268,8 @@ a_fencing_is_not_blamed_for_the_action_that_it_has_waited_for(void **state)
 }
 
 static void
-a_failed_switchover_is_one_event_and_uses_up_its_announcement(void **state)
+a_failed_switchover_is_one_event_and_uses_up_its_announcement(void **)
 {
-    (void)state;
     RECORD_ADD(record_root(&verbs), "verb", "name", "switchover", "subject", "web", "user", "ann",
                "on", "n2", "at", "99900");
     SEE(100000, START(10), .constraints = PREFER("own", "n2"));
@@ -321,9 +313,8 @@ a_loss_counts_from_the_new_membership_unless_that_is_a_later_one(void **state)
 }
 
 static void
-a_reason_from_before_a_gap_is_no_cause(void **state)
+a_reason_from_before_a_gap_is_no_cause(void **)
 {
-    (void)state;
     SEE(60000, START(10), .constraints = PREFER("cli-prefer-web", "n2"));
     SEE(112000, STOP(100), START(101), LOST);
     assert_told(0, "web switched over from n1 to n2; outage 1.5 s\n    cause: not known\n");
@@ -333,9 +324,8 @@ a_reason_from_before_a_gap_is_no_cause(void **state)
 #define SELF_FENCING (&(struct fencing){"n1", "n2", "pacemaker-fenced", "n1", 107000})
 
 static void
-a_failed_stop_of_another_resource_begins_the_outage(void **state)
+a_failed_stop_of_another_resource_begins_the_outage(void **)
 {
-    (void)state;
     SEE(100600, START(10), .mail = FAILED_STOP);
     troubles_note_fencing(memory(), &(struct fencing){"n1", "n2", "", "n2", 107000});
     SEE(110000, "", START(108), FENCED);
@@ -344,9 +334,8 @@ a_failed_stop_of_another_resource_begins_the_outage(void **state)
 }
 
 static void
-a_relayed_fencing_keeps_the_failure_that_the_next_dc_sees(void **state)
+a_relayed_fencing_keeps_the_failure_that_the_next_dc_sees(void **)
 {
-    (void)state;
     SEE(106000, START(10), "", LOST, .mail = FAILED_STOP);
     troubles_note_fencing(memory(), SELF_FENCING);
     SEE(110000, "", START(108), FENCED);
@@ -357,15 +346,15 @@ a_relayed_fencing_keeps_the_failure_that_the_next_dc_sees(void **state)
 static void
 assert_told_after_return(const struct fencing *f, const char *first_cause)
 {
-    OCF_HISTORY struct history dc = {0};
+    OCF_HISTORY struct history dc = {};
     OCF_BUF struct buf of_dc = BUF_INIT(NODE_DATA_MAX);
     OCF_BUF struct buf of_peer = BUF_INIT(NODE_DATA_MAX);
 
     SEE(100600, START(10), .mail = FAILED_STOP);
     dc = h;
-    h = (struct history){0};
+    h = (struct history){};
 
-    running_on_n1(NULL);
+    running_on_n1(nullptr);
     troubles_note_fencing(memory(), f);
     SEE(110000, "", START(108), FENCED);
     troubles_explain_services(record_root(&h));
@@ -375,9 +364,9 @@ assert_told_after_return(const struct fencing *f, const char *first_cause)
 
     troubles_explain_fencing(xml_find(record_root(&dc), "state"), record_root(&h));
     xml_write(record_root(&dc), &of_dc);
-    assert_int_equal(record_merge(&h, of_dc.data, NULL), 0);
+    assert_int_equal(record_merge(&h, of_dc.data, nullptr), 0);
     troubles_explain_services(record_root(&h));
-    assert_int_equal(record_merge(&h, of_peer.data, NULL), 0);
+    assert_int_equal(record_merge(&h, of_peer.data, nullptr), 0);
     assert_int_equal(h.n, 2);
     assert_told(0, "n1 was fenced\n    cause: stop of mail failed on n1");
     assert_told(1, "web failed over from n1 to n2; outage up to 7.9 s\n"
@@ -395,9 +384,8 @@ a_fenced_dc_tells_the_failure_when_it_is_back(void **state)
 }
 
 static void
-a_start_follows_a_fencing_in_the_same_second(void **state)
+a_start_follows_a_fencing_in_the_same_second(void **)
 {
-    (void)state;
     SEE(100000, START(10), "", LOST_3);
     troubles_note_fencing(memory(), &(struct fencing){"n1", "n2", "", "n2", 107800});
     SEE(110000, "", START(107), FENCED);
@@ -406,18 +394,16 @@ a_start_follows_a_fencing_in_the_same_second(void **state)
 }
 
 static void
-a_loss_after_a_move_is_not_its_cause(void **state)
+a_loss_after_a_move_is_not_its_cause(void **)
 {
-    (void)state;
     SEE(112000, STOP(100), START(101), LOST, PREFER("own", "n2"));
     assert_told(0, "web switched over from n1 to n2; outage 1.5 s\n    cause: the location "
                    "constraint own\n    n1: stop");
 }
 
 static void
-a_failure_is_the_cause_even_after_a_cleanup(void **state)
+a_failure_is_the_cause_even_after_a_cleanup(void **)
 {
-    (void)state;
     SEE(100200, START(10) MONITOR(100, 7));
     SEE(110000, START(101));
     assert_told(0, "web was restarted on n1; outage at least 1.3 s\n    cause: monitor of web "
@@ -453,9 +439,8 @@ an_outage_counts_from_a_monitor_only_if_that_saw_a_failure(void **state)
 }
 
 static void
-elections_probes_and_degraded_monitors_are_no_events(void **state)
+elections_probes_and_degraded_monitors_are_no_events(void **)
 {
-    (void)state;
     SEE(100000, "");
     SEE(101000, START(10));
     SEE(110000, START(10) MONITOR(109, 190));
@@ -466,9 +451,8 @@ elections_probes_and_degraded_monitors_are_no_events(void **state)
 }
 
 static void
-a_short_stop_is_a_restart_and_a_long_one_is_two_events(void **state)
+a_short_stop_is_a_restart_and_a_long_one_is_two_events(void **)
 {
-    (void)state;
     SEE(100000, START(10), .role = "Stopped");
     SEE(102000, STOP(100));
     SEE(200000, START(102), .role = "Stopped");
@@ -480,29 +464,27 @@ a_short_stop_is_a_restart_and_a_long_one_is_two_events(void **state)
 }
 
 static void
-a_loss_of_all_nodes_has_no_invented_cause_or_outage(void **state)
+a_loss_of_all_nodes_has_no_invented_cause_or_outage(void **)
 {
-    (void)state;
     SEE(900000, "");
     SEE(910000, "", START(901));
     assert_told(0, "web failed over from n1 to n2; outage not known\n    cause: not known\n");
 }
 
 static void
-merging_keeps_the_better_account_and_refuses_damage(void **state)
+merging_keeps_the_better_account_and_refuses_damage(void **)
 {
     static const char vague[] =
         "<history><event id='a' kind='stop' service='web' from='n1'/></history>";
 
-    (void)state;
-    assert_int_equal(record_merge(&h, vague, NULL), 0);
+    assert_int_equal(record_merge(&h, vague, nullptr), 0);
     assert_int_equal(record_merge(&h,
                                   "<history><event id='a' kind='stop' service='web' "
                                   "from='n1'><cause id='new'/></event></history>",
-                                  NULL),
+                                  nullptr),
                      0);
-    assert_int_equal(record_merge(&h, vague, NULL), 0);
-    assert_int_equal(record_merge(&h, "<history><event id='b'", NULL), -ERR_MALFORMED);
+    assert_int_equal(record_merge(&h, vague, nullptr), 0);
+    assert_int_equal(record_merge(&h, "<history><event id='b'", nullptr), -ERR_MALFORMED);
     assert_int_equal(h.n, 1);
     assert_told(0, "web was stopped on n1\n    cause: new\n");
 }
@@ -528,9 +510,8 @@ the_oldest_events_go_at_either_limit(void **state)
 }
 
 static void
-times_of_the_fencer_have_fractions_and_zones(void **state)
+times_of_the_fencer_have_fractions_and_zones(void **)
 {
-    (void)state;
     assert_int_equal(cib_time_ms("1970-01-01 00:01:00Z"), 60000);
     assert_int_equal(cib_time_ms("1970-01-01 09:01:00.123456 +09:00"), 60123);
     assert_int_equal(cib_time_ms("now"), 0);
@@ -570,5 +551,5 @@ main(void)
         TEST(times_of_the_fencer_have_fractions_and_zones),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

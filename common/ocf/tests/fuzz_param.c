@@ -24,9 +24,7 @@ struct values {
 };
 
 #define ROW(type_, member, ...)                                                                    \
-    {                                                                                              \
-        .name = #member, .type = (type_), .offset = offsetof(struct values, member), __VA_ARGS__   \
-    }
+    {.name = #member, .type = (type_), .offset = offsetof(struct values, member), __VA_ARGS__}
 
 static const struct param rows[] = {
     ROW(PARAM_STRING, string, .max = 128),
@@ -43,7 +41,7 @@ static const struct param rows[] = {
     ROW(PARAM_REGIONS, regions),
     ROW(PARAM_ROLES, roles),
     ROW(PARAM_CHOICE, choice, .allowed = "degraded|ok|fail"),
-    {.name = NULL},
+    {.name = nullptr},
 };
 
 static void
@@ -63,8 +61,8 @@ check_ids(const struct param_ids *list, const char *prefix, struct buf *trace)
 {
     FUZZ_CHECK(list->n <= PARAM_IDS_MAX);
     for (size_t i = 0; i < list->n; i++) {
-        FUZZ_CHECK(prefix == NULL ? region_name_is_valid(list->items[i])
-                                  : resource_id_is(list->items[i], prefix));
+        FUZZ_CHECK(prefix == nullptr ? region_name_is_valid(list->items[i])
+                                     : resource_id_is(list->items[i], prefix));
         fuzz_say(trace, "%s\n", list->items[i]);
     }
 }
@@ -86,37 +84,37 @@ check_roles(const struct aws_roles *roles, struct buf *trace)
 static void
 check_words(const struct values *v, struct buf *trace)
 {
-    if (v->string != NULL) {
+    if (v->string != nullptr) {
         FUZZ_CHECK(strlen(v->string) <= 128);
         for (const char *s = v->string; *s != '\0'; s++) {
             FUZZ_CHECK((unsigned char)*s >= ' ' && *s != 0x7f);
         }
     }
-    if (v->url != NULL) {
-        FUZZ_CHECK(strncmp(v->url, "http", 4) == 0 && strpbrk(v->url, " \t\r\n?#@") == NULL);
+    if (v->url != nullptr) {
+        FUZZ_CHECK(strncmp(v->url, "http", 4) == 0 && strpbrk(v->url, " \t\r\n?#@") == nullptr);
     }
     FUZZ_CHECK(v->duration_ms == 0 || (v->duration_ms >= 100 && v->duration_ms <= 3600000));
     FUZZ_CHECK(v->ipv4.family == 0 || v->ipv4.family == AF_INET);
     FUZZ_CHECK(v->choice >= 0 && v->choice < 3);
     fuzz_id(v->id, "eipalloc", true);
-    fuzz_say(trace, "%s %s %llu %u %d %d\n", v->string == NULL ? "" : v->string,
-             v->url == NULL ? "" : v->url, (unsigned long long)v->duration_ms, v->port, v->boolean,
-             v->choice);
+    fuzz_say(trace, "%s %s %llu %u %d %d\n", v->string == nullptr ? "" : v->string,
+             v->url == nullptr ? "" : v->url, (unsigned long long)v->duration_ms, v->port,
+             v->boolean, v->choice);
 }
 
 /* param_load() must report the first invalid parameter and set the others as param_set() does. */
 static void
 load(const char *value, const struct values *one_by_one, struct buf *trace)
 {
-    static const struct param_table tables[] = {{.rows = rows}, {.rows = NULL}};
+    static const struct param_table tables[] = {{.rows = rows}, {.rows = nullptr}};
     OCF_FREE struct values *all = calloc(1, sizeof(*all));
-    char *entries[ARRAY_LEN(rows)] = {NULL};
+    char *entries[ARRAY_LEN(rows)] = {nullptr};
     char **before = environ;
-    struct err e = {0};
+    struct err e = {};
     size_t n = 0;
     int rc = 0;
 
-    FUZZ_CHECK(all != NULL);
+    FUZZ_CHECK(all != nullptr);
     /* setenv() is not used, because it never frees a value. */
     for (struct param_walk w = {.table = tables}; param_next(&w); n++) {
         FUZZ_CHECK(asprintf(&entries[n], "%s=%s", w.variable, value) > 0);
@@ -136,16 +134,15 @@ load(const char *value, const struct values *one_by_one, struct buf *trace)
 }
 
 void
-fuzz_run(const char *text, size_t len, struct buf *trace)
+fuzz_run(const char *text, size_t, struct buf *trace)
 {
-    static const struct param_table tables[] = {{.rows = rows}, {.rows = NULL}};
+    static const struct param_table tables[] = {{.rows = rows}, {.rows = nullptr}};
     OCF_FREE struct values *v = calloc(1, sizeof(*v));
-    const char *nearest = NULL;
+    const char *nearest = nullptr;
 
-    (void)len;
-    FUZZ_CHECK(v != NULL);
-    for (size_t i = 0; rows[i].name != NULL; i++) {
-        struct err e = {0};
+    FUZZ_CHECK(v != nullptr);
+    for (size_t i = 0; rows[i].name != nullptr; i++) {
+        struct err e = {};
         int rc = param_set(&rows[i], text, v, &e);
 
         if (rc < 0) {
@@ -157,10 +154,10 @@ fuzz_run(const char *text, size_t len, struct buf *trace)
     check_addresses(&v->addresses, trace);
     check_addresses(&v->cidrs, trace);
     check_ids(&v->ids, "rtb", trace);
-    check_ids(&v->regions, NULL, trace);
+    check_ids(&v->regions, nullptr, trace);
     check_roles(&v->roles, trace);
     check_words(v, trace);
     load(text, v, trace);
     nearest = param_nearest(tables, text);
-    FUZZ_CHECK(nearest == NULL || param_nearest(tables, nearest) == nearest);
+    FUZZ_CHECK(nearest == nullptr || param_nearest(tables, nearest) == nearest);
 }

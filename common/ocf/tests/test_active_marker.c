@@ -39,9 +39,9 @@ active_marker_look_tells_a_started_node_from_a_stopped_one(void **state)
 {
     struct fake *f = *state;
     FAKE_INSTANCE ctx;
-    struct err e = {0};
+    struct err e = {};
 
-    fake_instance_init(f, &ctx, NULL);
+    fake_instance_init(f, &ctx, nullptr);
     assert_int_equal(active_marker_state(&ctx, &e), OCF_INACTIVE);
     assert_int_equal(e.code, -ERR_NOT_FOUND);
     assert_string_equal(e.text, "the state file of the start was deleted");
@@ -49,7 +49,7 @@ active_marker_look_tells_a_started_node_from_a_stopped_one(void **state)
     ctx.operation = OCF_OP_PROBE;
     assert_int_equal(active_marker_state(&ctx, &e), OCF_INACTIVE);
     assert_string_equal(e.text, "not started on this node");
-    e = (struct err){0};
+    e = (struct err){};
     assert_int_equal(active_marker_set(&ctx, &e), 0);
     assert_int_equal(active_marker_state(&ctx, &e), OCF_ACTIVE);
     assert_int_equal(active_marker_set(&ctx, &e), 0); /* start of an active resource */
@@ -65,14 +65,14 @@ active_marker_set_outlives_the_action(void **state)
 {
     struct fake *f = *state;
     struct cache again;
-    struct err e = {0};
+    struct err e = {};
     FAKE_INSTANCE start;
     FAKE_INSTANCE monitor;
 
-    fake_instance_init(f, &start, NULL);
+    fake_instance_init(f, &start, nullptr);
     assert_int_equal(active_marker_set(&start, &e), 0);
     cache_open(&again, f->dir);
-    fake_instance_init(f, &monitor, NULL);
+    fake_instance_init(f, &monitor, nullptr);
     monitor.cache = again;
     assert_int_equal(active_marker_state(&monitor, &e), OCF_ACTIVE);
     cache_close(&again);
@@ -83,13 +83,13 @@ active_marker_of_another_resource_or_agent_is_another(void **state)
 {
     static const struct ocf_agent other = {.metadata = {.name = "test-agent2"}};
     struct fake *f = *state;
-    struct err e = {0};
+    struct err e = {};
     FAKE_INSTANCE vip;
     FAKE_INSTANCE vip2;
     FAKE_INSTANCE elsewise;
 
-    fake_instance_init(f, &vip, NULL);
-    fake_instance_init(f, &vip2, NULL);
+    fake_instance_init(f, &vip, nullptr);
+    fake_instance_init(f, &vip2, nullptr);
     vip2.instance = "vip2";
     fake_instance_init(f, &elsewise, &other);
     assert_int_equal(active_marker_set(&vip, &e), 0);
@@ -105,10 +105,10 @@ static void
 active_marker_drop_removes_it(void **state)
 {
     struct fake *f = *state;
-    struct err e = {0};
+    struct err e = {};
     FAKE_INSTANCE ctx;
 
-    fake_instance_init(f, &ctx, NULL);
+    fake_instance_init(f, &ctx, nullptr);
     assert_int_equal(active_marker_set(&ctx, &e), 0);
     active_marker_drop(&ctx);
     assert_int_equal(active_marker_state(&ctx, &e), OCF_INACTIVE);
@@ -121,14 +121,14 @@ active_marker_that_cannot_be_looked_for_is_unknown(void **state)
 {
     struct fake *f = *state;
     FAKE_INSTANCE ctx;
-    struct err e = {0};
+    struct err e = {};
 
-    fake_instance_init(f, &ctx, NULL);
+    fake_instance_init(f, &ctx, nullptr);
     ctx.cache = (struct cache){.dir_fd = -1, .dir = "/run/x/ocf-aws", .error = ENOSPC};
     assert_int_equal(active_marker_state(&ctx, &e), OCF_UNKNOWN);
     assert_int_equal(e.code, -ERR_SYSTEM);
     assert_string_equal(e.text, "cannot use /run/x/ocf-aws: No space left on device");
-    e = (struct err){0};
+    e = (struct err){};
     assert_int_equal(active_marker_set(&ctx, &e), -ERR_SYSTEM);
     assert_int_equal(e.code, -ERR_SYSTEM);
     assert_warns(&ctx, "No space left");
@@ -141,9 +141,9 @@ active_marker_in_a_directory_that_went_away_is_told(void **state)
 {
     struct fake *f = *state;
     FAKE_INSTANCE ctx;
-    struct err e = {0};
+    struct err e = {};
 
-    fake_instance_init(f, &ctx, NULL);
+    fake_instance_init(f, &ctx, nullptr);
     assert_int_equal(rmdir(f->cache.dir), 0);
     assert_int_equal(active_marker_set(&ctx, &e), -ERR_SYSTEM);
     assert_non_null(strstr(e.text, f->cache.dir));
@@ -170,9 +170,9 @@ active_marker_that_cannot_be_removed_proves_nothing(void **state)
     };
     struct fake *f = *state;
     FAKE_INSTANCE ctx;
-    struct err e = {0};
+    struct err e = {};
 
-    fake_instance_init(f, &ctx, NULL);
+    fake_instance_init(f, &ctx, nullptr);
     assert_int_equal(active_marker_set(&ctx, &e), 0);
     if (!make_immutable(ctx.cache.dir_fd, true)) {
         skip_because("not root, or the file system has no immutable flag");
@@ -196,11 +196,11 @@ active_marker_tells_long_names_apart(void **state)
     struct fake *f = *state;
     char name[1200];
     FAKE_INSTANCE ctx;
-    struct err e = {0};
+    struct err e = {};
 
     memset(name, 'v', sizeof(name) - 1);
     name[sizeof(name) - 1] = '\0';
-    fake_instance_init(f, &ctx, NULL);
+    fake_instance_init(f, &ctx, nullptr);
     ctx.instance = name;
     assert_int_equal(active_marker_set(&ctx, &e), 0);
     assert_int_equal(active_marker_state(&ctx, &e), OCF_ACTIVE);
@@ -222,5 +222,5 @@ main(void)
         FAKE_TEST(active_marker_tells_long_names_apart),
     };
 
-    return cmocka_run_group_tests_name("active_marker", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("active_marker", tests, nullptr, nullptr);
 }

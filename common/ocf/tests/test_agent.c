@@ -3,6 +3,7 @@
 #include "tests/fake_program.h"
 
 #include "ocf/actions.h"
+#include "ocf/client.h"
 
 #include <crm/common/results.h>
 #include <json-c/json.h>
@@ -11,9 +12,9 @@
 #include <sys/resource.h>
 #include <sys/wait.h>
 
-#define ANSWERS_MAX 8
-#define FEW_PROBES  "3000" /* ms: a timeout that leaves time for a few probes */
-#define ONE_PROBE   "200"  /* ms: a timeout that leaves time for one probe */
+constexpr int ANSWERS_MAX = 8;
+#define FEW_PROBES "3000" /* ms: a timeout that leaves time for a few probes */
+#define ONE_PROBE  "200"  /* ms: a timeout that leaves time for one probe */
 
 /* What a callback says. */
 struct answer {
@@ -61,7 +62,7 @@ say(const struct answer *a, struct err *e)
         return 0;
     }
     (void)err_set(e, (enum err_code) - a->code, "%s", a->text);
-    return err_advise(e, "%s", the.advice == NULL ? "" : the.advice);
+    return err_advise(e, "%s", the.advice == nullptr ? "" : the.advice);
 }
 
 static void
@@ -77,7 +78,7 @@ probe(struct ocf_ctx *ctx, struct ocf_probe *ret)
 {
     const struct answer *a = &the.probes[the.n_probes];
 
-    while (a > the.probes && a->text == NULL) {
+    while (a > the.probes && a->text == nullptr) {
         a--;
     }
     if (the.n_probes == 0) {
@@ -92,16 +93,15 @@ probe(struct ocf_ctx *ctx, struct ocf_probe *ret)
 }
 
 static enum ocf_acquired
-acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
+acquire(struct ocf_ctx *, bool rewrite, struct err *e)
 {
     const struct answer *a =
-        the.n_acquires++ > 0 && the.acquire_next.text != NULL ? &the.acquire_next : &the.acquire;
+        the.n_acquires++ > 0 && the.acquire_next.text != nullptr ? &the.acquire_next : &the.acquire;
     int rc = say(a, e);
 
     the.n_rewrites += rewrite;
     e->may_be_stale = the.may_be_stale;
     the.local = the.moves_in ? OCF_ACTIVE : the.local;
-    (void)ctx;
     if (the.again && rewrite && rc < 0) { /* as link_take() with links that are right */
         return rc == -ERR_UNCERTAIN ? OCF_ACQUIRE_REWRITE_UNCONFIRMED : OCF_ACQUIRE_NOTHING;
     }
@@ -109,18 +109,15 @@ acquire(struct ocf_ctx *ctx, bool rewrite, struct err *e)
 }
 
 static int
-acquire_local(struct ocf_ctx *ctx, struct err *e)
+acquire_local(struct ocf_ctx *, struct err *)
 {
-    (void)ctx;
-    (void)e;
     the.n_local_acquires++;
     return 0;
 }
 
 static int
-shown_by_imds(struct ocf_ctx *ctx)
+shown_by_imds(struct ocf_ctx *)
 {
-    (void)ctx;
     return the.is_shown_by_imds;
 }
 
@@ -142,9 +139,8 @@ release_remote(struct ocf_ctx *ctx, struct err *e)
 }
 
 static void
-write_deferred(struct ocf_ctx *ctx, struct ocf_probe *p)
+write_deferred(struct ocf_ctx *, struct ocf_probe *p)
 {
-    (void)ctx;
     the.n_finishes++;
     the.found = p->state;
     (void)say(&the.write_deferred, &p->why);
@@ -158,13 +154,13 @@ struct params {
 
 static const struct param rows[] = {
     {.name = "ip", .type = PARAM_ADDRESS, .offset = offsetof(struct params, ip)},
-    {0},
+    {},
 };
 
 static const struct param_table tables[] = {{aws_params_rows, offsetof(struct params, aws)},
                                             {aws_params_drift_rows, offsetof(struct params, aws)},
                                             {rows, 0},
-                                            {0}};
+                                            {}};
 
 #define AGENT(name_)                                                                               \
     .metadata = {.name = (name_), .tables = tables, .actions = ocf_standard_actions},              \
@@ -186,10 +182,10 @@ static void
 set_meta_attributes(const char *operation)
 {
     struct json_object *recording = json_object_from_file(RECORDING);
-    struct json_object *of_primitive = NULL;
-    struct json_object *variables = NULL;
+    struct json_object *of_primitive = nullptr;
+    struct json_object *variables = nullptr;
 
-    if (recording == NULL) {
+    if (recording == nullptr) {
         fail_msg("%s; the tests run in the root of the repository", json_util_get_last_err());
     }
     (void)unsetenv(METADATA_PREFIX "interval");
@@ -235,20 +231,20 @@ run(const struct ocf_agent *a, const char *action, const char *timeout_ms)
 {
     char name[] = "test-agent";
     char word[32];
-    char *argv[] = {name, word, NULL};
+    char *argv[] = {name, word, nullptr};
     struct fake_instance_stderr caught;
     int code = 0;
 
     (void)snprintf(word, sizeof(word), "%s", strcmp(action, "probe") == 0 ? "monitor" : action);
     set_meta_attributes(strcmp(action, "validate-all") == 0 ? "crm_resource --validate" : action);
     assert_int_equal(setenv(METADATA_PREFIX "timeout", timeout_ms, 1), 0);
-    if (the.interval != NULL) {
+    if (the.interval != nullptr) {
         assert_int_equal(setenv(METADATA_PREFIX "interval", the.interval, 1), 0);
     }
     the.n_probes = the.n_acquires = the.n_rewrites = the.n_releases = the.n_remote_releases =
         the.n_finishes = 0;
     fake_instance_stderr_begin(&caught);
-    code = ocf_main_on(a, &quick_clock, NULL, 2, argv);
+    code = ocf_main_on(a, &quick_clock, nullptr, 2, argv);
     fake_instance_stderr_end(&caught, told, sizeof(told));
     return code;
 }
@@ -264,7 +260,7 @@ setup(void **state)
         "OCF_RESKEY_api_timeout",  "OCF_RESKEY_on_drift",          "OCF_RESKEY_on_unknown",
         "AWS_ACCESS_KEY_ID",       "AWS_SECRET_ACCESS_KEY",        "AWS_PROFILE",
         "AWS_ENDPOINT_URL"};
-    const struct fake *f = NULL;
+    const struct fake *f = nullptr;
 
     memset(&the, 0, sizeof(the));
     the.local = OCF_UNKNOWN;
@@ -288,12 +284,12 @@ setup(void **state)
 static int
 teardown(void **state)
 {
-    static const struct timespec at_once = {0};
+    static const struct timespec at_once = {};
     sigset_t set;
 
     (void)sigemptyset(&set);
     (void)sigaddset(&set, SIGTERM);
-    while (sigtimedwait(&set, NULL, &at_once) == SIGTERM) {
+    while (sigtimedwait(&set, nullptr, &at_once) == SIGTERM) {
     }
     return fake_teardown(state);
 }
@@ -303,9 +299,8 @@ teardown(void **state)
 /* --- stop ------------------------------------------------------------------------------------ */
 
 static void
-ocf_stop_releases_then_lets_go(void **state)
+ocf_stop_releases_then_lets_go(void **)
 {
-    (void)state;
     assert_int_equal(run(&agent, "stop", "30000"), PCMK_OCF_OK);
     assert_int_equal(the.n_releases, 1);
     assert_int_equal(the.n_remote_releases, 1);
@@ -344,13 +339,12 @@ ocf_stop_without_memory_after_the_release_succeeds(void **state)
 #define LEFT "WARNING: stopped; next start updates AWS: what AWS said"
 
 static void
-ocf_stop_that_cannot_let_go_is_a_success_with_a_warning(void **state)
+ocf_stop_that_cannot_let_go_is_a_success_with_a_warning(void **)
 {
 #define ERR_CODE_ROW(name, class, text) -ERR_##name,
     static const int codes[] = {ERR_LIST(ERR_CODE_ROW)};
 #undef ERR_CODE_ROW
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(codes); i++) {
         the.release_remote = (struct answer){.code = codes[i], .text = "what AWS said"};
         if (codes[i] == -ERR_CANCELLED) {
@@ -365,9 +359,8 @@ ocf_stop_that_cannot_let_go_is_a_success_with_a_warning(void **state)
 }
 
 static void
-ocf_stop_ended_by_a_signal_fails(void **state)
+ocf_stop_ended_by_a_signal_fails(void **)
 {
-    (void)state;
     the.terminate = true;
     the.release_remote = (struct answer){.code = -ERR_CANCELLED, .text = "ended by a signal"};
     assert_int_equal(run(&agent, "stop", "30000"), PCMK_OCF_UNKNOWN_ERROR);
@@ -376,9 +369,8 @@ ocf_stop_ended_by_a_signal_fails(void **state)
 }
 
 static void
-ocf_stop_that_cannot_release_fails_and_lets_nothing_go(void **state)
+ocf_stop_that_cannot_release_fails_and_lets_nothing_go(void **)
 {
-    (void)state;
     the.release_local = (struct answer){.code = -ERR_SYSTEM, .text = "cannot remove it"};
     assert_int_equal(run(&agent, "stop", "30000"), PCMK_OCF_UNKNOWN_ERROR);
     assert_int_equal(the.n_releases, 1);
@@ -389,9 +381,8 @@ ocf_stop_that_cannot_release_fails_and_lets_nothing_go(void **state)
 
 /* A spelling error must not fence a node. */
 static void
-ocf_stop_with_a_wrong_parameter_releases_all_the_same(void **state)
+ocf_stop_with_a_wrong_parameter_releases_all_the_same(void **)
 {
-    (void)state;
     assert_int_equal(setenv("OCF_RESKEY_api_timeout", "soon", 1), 0);
     assert_int_equal(run(&agent, "stop", "30000"), PCMK_OCF_OK);
     assert_int_equal(the.n_releases, 1);
@@ -404,12 +395,11 @@ ocf_stop_with_a_wrong_parameter_releases_all_the_same(void **state)
 
 /* After a real failure, the service must come back elsewhere. */
 static void
-ocf_start_uses_the_default_of_what_only_tunes(void **state)
+ocf_start_uses_the_default_of_what_only_tunes(void **)
 {
     static const char reason[] =
         "ocf-exit-reason:clients are served, old parameters: api_timeout=\"soon\"";
 
-    (void)state;
     the.probes[0] = (struct answer){.verdict = OCF_ACTIVE, .text = ""};
     the.local = OCF_ACTIVE;
     assert_int_equal(setenv("OCF_RESKEY_api_timeout", "soon", 1), 0);
@@ -443,9 +433,8 @@ start_and_misspell(void)
 
 /* With on_unknown=ok the monitor succeeds, but it has seen nothing. */
 static void
-ocf_monitor_with_old_parameters_claims_no_more_than_it_knows(void **state)
+ocf_monitor_with_old_parameters_claims_no_more_than_it_knows(void **)
 {
-    (void)state;
     assert_int_equal(setenv("OCF_RESKEY_on_unknown", "ok", 1), 0);
     start_and_misspell();
     the.probes[0] = (struct answer){OCF_UNKNOWN, -ERR_CONNECT, "nobody there"};
@@ -454,11 +443,10 @@ ocf_monitor_with_old_parameters_claims_no_more_than_it_knows(void **state)
 }
 
 static void
-ocf_reason_of_an_agent_without_clients_says_so(void **state)
+ocf_reason_of_an_agent_without_clients_says_so(void **)
 {
     struct ocf_agent helper = agent;
 
-    (void)state;
     helper.has_no_clients = true;
     the.probes[0] = (struct answer){OCF_FAILED, -ERR_SYSTEM, "broken"};
     assert_int_equal(run(&helper, "monitor", "30000"), PCMK_OCF_UNKNOWN_ERROR);
@@ -467,9 +455,8 @@ ocf_reason_of_an_agent_without_clients_says_so(void **state)
 
 /* Pacemaker would stop the resource everywhere if a monitor returned 2, 4, 5 or 6. */
 static void
-ocf_monitor_goes_on_with_the_old_parameters(void **state)
+ocf_monitor_goes_on_with_the_old_parameters(void **)
 {
-    (void)state;
     start_and_misspell();
     assert_int_equal(run(&agent, "reload-agent", "30000"), PCMK_OCF_OK);
     assert_non_null(strstr(told, "reason:unknown if clients served, not reloaded: api_timeout="));
@@ -488,9 +475,8 @@ ocf_monitor_goes_on_with_the_old_parameters(void **state)
 }
 
 static void
-ocf_monitor_with_a_wrong_parameter_still_sees_a_failure(void **state)
+ocf_monitor_with_a_wrong_parameter_still_sees_a_failure(void **)
 {
-    (void)state;
     start_and_misspell();
     the.probes[0] = (struct answer){OCF_INACTIVE, -ERR_NOT_FOUND, "somebody removed it"};
     the.local = OCF_INACTIVE;
@@ -499,9 +485,8 @@ ocf_monitor_with_a_wrong_parameter_still_sees_a_failure(void **state)
 }
 
 static void
-ocf_stop_with_a_wrong_parameter_releases_what_was_started(void **state)
+ocf_stop_with_a_wrong_parameter_releases_what_was_started(void **)
 {
-    (void)state;
     start_and_misspell();
     assert_int_equal(run(&agent, "stop", "30000"), PCMK_OCF_OK);
     assert_int_equal(the.api_timeout_ms, 7000);
@@ -513,9 +498,8 @@ ocf_stop_with_a_wrong_parameter_releases_what_was_started(void **state)
 
 /* As after an upgrade to a release that refuses what an earlier one accepted. */
 static void
-ocf_monitor_without_old_parameters_keeps_the_resource(void **state)
+ocf_monitor_without_old_parameters_keeps_the_resource(void **)
 {
-    (void)state;
     the.probes[0] = (struct answer){OCF_INACTIVE, -ERR_NOT_FOUND, "not looked for"};
     assert_int_equal(setenv(TIMEOUT_PARAM, "soon", 1), 0);
     assert_int_equal(run(&agent, "monitor", "30000"), PCMK_OCF_DEGRADED);
@@ -528,9 +512,8 @@ ocf_monitor_without_old_parameters_keeps_the_resource(void **state)
 
 /* The first release took these addresses, and a route table takes them too. */
 static void
-ocf_monitor_of_a_doubtful_address_warns_and_sees_a_failure(void **state)
+ocf_monitor_of_a_doubtful_address_warns_and_sees_a_failure(void **)
 {
-    (void)state;
     the.probes[0] = is_active;
     the.local = OCF_ACTIVE;
     assert_int_equal(setenv("OCF_RESKEY_ip", "169.254.10.10", 1), 0);
@@ -559,7 +542,7 @@ pass_one_interval(void)
     OCF_BUF struct buf before = BUF_INIT(4096);
     OCF_BUF struct buf after = BUF_INIT(4096);
     struct cache c;
-    char *rest = NULL;
+    char *rest = nullptr;
     uint64_t at_ms = 0;
 
     cache_open(&c, getenv("HA_RSCTMP"));
@@ -573,7 +556,7 @@ pass_one_interval(void)
 }
 
 static void
-ocf_monitor_says_a_lasting_fault_once(void **state)
+ocf_monitor_says_a_lasting_fault_once(void **)
 {
     static const struct {
         const char *text;
@@ -587,21 +570,19 @@ ocf_monitor_says_a_lasting_fault_once(void **state)
         {"rtb-2 leads elsewhere", false},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         print_message("  %s\n", cases[i].text);
         the.probes[0] = (struct answer){OCF_DEGRADED, -ERR_CONFLICT, cases[i].text};
         assert_int_equal(run(&agent, "monitor", "30000"), PCMK_OCF_DEGRADED);
-        assert_int_equal(strstr(told, cases[i].text) != NULL, cases[i].is_said);
+        assert_int_equal(strstr(told, cases[i].text) != nullptr, cases[i].is_said);
         assert_int_equal(told[0] != '\0', cases[i].is_said);
         pass_one_interval();
     }
 }
 
 static void
-ocf_monitor_after_a_start_says_the_fault_again(void **state)
+ocf_monitor_after_a_start_says_the_fault_again(void **)
 {
-    (void)state;
     the.probes[0] = (struct answer){OCF_DEGRADED, -ERR_CONFLICT, "one route"};
     assert_int_equal(run(&agent, "monitor", "30000"), PCMK_OCF_DEGRADED);
     pass_one_interval();
@@ -612,9 +593,8 @@ ocf_monitor_after_a_start_says_the_fault_again(void **state)
 
 /* Pacemaker has scheduled the monitor anew, and has no exit reason yet. */
 static void
-ocf_monitor_out_of_turn_says_the_fault_again(void **state)
+ocf_monitor_out_of_turn_says_the_fault_again(void **)
 {
-    (void)state;
     the.probes[0] = (struct answer){OCF_DEGRADED, -ERR_CONFLICT, "one route"};
     for (int i = 0; i < 2; i++) {
         assert_int_equal(run(&agent, "monitor", "30000"), PCMK_OCF_DEGRADED);
@@ -636,11 +616,10 @@ monitor(enum ocf_state state, int code)
 
 /* Since Pacemaker 2.1.7, each change of the status section by cibadmin starts an election. */
 static void
-ocf_monitor_repeats_its_fault_unchanged_and_withdraws_it_without_cibadmin(void **state)
+ocf_monitor_repeats_its_fault_unchanged_and_withdraws_it_without_cibadmin(void **)
 {
-    OCF_FREE char *first = NULL;
+    OCF_FREE char *first = nullptr;
 
-    (void)state;
     fake_program("cibadmin", "exit 0");
     (void)fake_program_arguments();
     monitor(OCF_DEGRADED, PCMK_OCF_DEGRADED);
@@ -657,9 +636,8 @@ ocf_monitor_repeats_its_fault_unchanged_and_withdraws_it_without_cibadmin(void *
 }
 
 static void
-ocf_monitor_withdraws_a_fault_again_if_pacemaker_has_failed(void **state)
+ocf_monitor_withdraws_a_fault_again_if_pacemaker_has_failed(void **)
 {
-    (void)state;
     monitor(OCF_DEGRADED, PCMK_OCF_DEGRADED);
     (void)fake_program_arguments();
     fake_program("attrd_updater", "exit 102");
@@ -671,13 +649,12 @@ ocf_monitor_withdraws_a_fault_again_if_pacemaker_has_failed(void **state)
 
 /* The monitor with OCF_CHECK_LEVEL sees more, and runs less often. */
 static void
-ocf_monitor_keeps_the_fault_of_another_monitor(void **state)
+ocf_monitor_keeps_the_fault_of_another_monitor(void **)
 {
-    (void)state;
     the.interval = "600000";
     monitor(OCF_DEGRADED, PCMK_OCF_DEGRADED);
     (void)fake_program_arguments();
-    the.interval = NULL;
+    the.interval = nullptr;
     monitor(OCF_ACTIVE, PCMK_OCF_OK);
     assert_string_equal(fake_program_arguments(), "");
     the.interval = "600000";
@@ -686,9 +663,8 @@ ocf_monitor_keeps_the_fault_of_another_monitor(void **state)
 }
 
 static void
-ocf_stop_after_a_fault_runs_no_cibadmin(void **state)
+ocf_stop_after_a_fault_runs_no_cibadmin(void **)
 {
-    (void)state;
     fake_program("cibadmin", "exit 0");
     monitor(OCF_DEGRADED, PCMK_OCF_DEGRADED);
     (void)fake_program_arguments();
@@ -698,9 +674,8 @@ ocf_stop_after_a_fault_runs_no_cibadmin(void **state)
 
 /* Clusters that were set up with version 0.3.0 may have the meta attribute aws-clear-degraded. */
 static void
-ocf_monitor_accepts_the_former_switch(void **state)
+ocf_monitor_accepts_the_former_switch(void **)
 {
-    (void)state;
     assert_int_equal(setenv(METADATA_PREFIX "aws_clear_degraded", "false", 1), 0);
     monitor(OCF_ACTIVE, PCMK_OCF_OK);
     assert_int_equal(unsetenv(METADATA_PREFIX "aws_clear_degraded"), 0);
@@ -710,7 +685,7 @@ ocf_monitor_accepts_the_former_switch(void **state)
 /* --- start ----------------------------------------------------------------------------------- */
 
 static void
-ocf_start_settling_at_the_deadline_is_a_success_with_a_warning(void **state)
+ocf_start_settling_at_the_deadline_is_a_success_with_a_warning(void **)
 {
     static const struct {
         const char *name;
@@ -722,7 +697,6 @@ ocf_start_settling_at_the_deadline_is_a_success_with_a_warning(void **state)
           {OCF_UNKNOWN, -ERR_CONNECT, "change C1 is PENDING, as far as is known"}}},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         print_message("  %s\n", cases[i].name);
         memcpy(the.probes, cases[i].probes, sizeof(the.probes));
@@ -741,7 +715,7 @@ ocf_start_settling_at_the_deadline_is_a_success_with_a_warning(void **state)
 
 /* The agent runs on n1. */
 static void
-ocf_start_of_a_planned_move_does_not_wait_for_aws(void **state)
+ocf_start_of_a_planned_move_does_not_wait_for_aws(void **)
 {
     static const struct link_ops links = {.shown_by_imds = shown_by_imds};
     static const struct ocf_agent movable = {AGENT("test-agent"), .links = &links,
@@ -769,7 +743,6 @@ ocf_start_of_a_planned_move_does_not_wait_for_aws(void **state)
     };
     const struct answer outage = {OCF_UNKNOWN, -ERR_CONNECT, "no API"};
 
-    (void)state;
     fake_program("attrd_updater", "exit 0");
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         const uint64_t begun_ms = skipped_ms;
@@ -797,9 +770,8 @@ ocf_start_of_a_planned_move_does_not_wait_for_aws(void **state)
 }
 
 static void
-ocf_start_settling_then_here_has_no_warning(void **state)
+ocf_start_settling_then_here_has_no_warning(void **)
 {
-    (void)state;
     the.probes[0] = (struct answer){OCF_PROPAGATING, -ERR_CONFLICT, "PENDING"};
     the.probes[1] = (struct answer){OCF_ACTIVE, 0, ""};
     assert_int_equal(run(&agent, "start", FEW_PROBES), PCMK_OCF_OK);
@@ -810,9 +782,8 @@ ocf_start_settling_then_here_has_no_warning(void **state)
 
 /* Seen to be here once, and then not: no success. */
 static void
-ocf_start_settling_then_lost_is_acquired_again(void **state)
+ocf_start_settling_then_lost_is_acquired_again(void **)
 {
-    (void)state;
     the.probes[0] = (struct answer){OCF_PROPAGATING, -ERR_CONFLICT, "PENDING"};
     the.probes[1] = (struct answer){OCF_ELSEWHERE, -ERR_NOT_FOUND, "another value"};
     assert_int_equal(run(&agent, "start", FEW_PROBES), PCMK_OCF_UNKNOWN_ERROR);
@@ -822,9 +793,8 @@ ocf_start_settling_then_lost_is_acquired_again(void **state)
 }
 
 static void
-ocf_start_settling_then_denied_fails_at_once(void **state)
+ocf_start_settling_then_denied_fails_at_once(void **)
 {
-    (void)state;
     the.probes[0] = (struct answer){OCF_PROPAGATING, -ERR_CONFLICT, "PENDING"};
     the.probes[1] = (struct answer){OCF_UNKNOWN, -ERR_DENIED, "not any more"};
     assert_int_equal(run(&agent, "start", "180000"), PCMK_OCF_INSUFFICIENT_PRIV);
@@ -833,9 +803,8 @@ ocf_start_settling_then_denied_fails_at_once(void **state)
 }
 
 static void
-ocf_start_settling_ended_by_a_signal_fails(void **state)
+ocf_start_settling_ended_by_a_signal_fails(void **)
 {
-    (void)state;
     the.terminate = true;
     the.probes[0] = (struct answer){OCF_PROPAGATING, -ERR_CONFLICT, "PENDING"};
     assert_int_equal(run(&agent, "start", "180000"), PCMK_OCF_UNKNOWN_ERROR);
@@ -849,9 +818,8 @@ ocf_start_settling_ended_by_a_signal_fails(void **state)
  * on at once. After a write, looks that lag are not.
  */
 static void
-ocf_start_that_wrote_nothing_writes_as_soon_as_it_sees_why(void **state)
+ocf_start_that_wrote_nothing_writes_as_soon_as_it_sees_why(void **)
 {
-    (void)state;
     the.probes[0] = (struct answer){OCF_DEGRADED, -ERR_NOT_FOUND, "not looked at yet"};
     the.probes[1] = (struct answer){OCF_ELSEWHERE, -ERR_NOT_FOUND, "it leads to another"};
     the.probes[2] = (struct answer){OCF_ACTIVE, 0, ""};
@@ -870,9 +838,8 @@ ocf_start_that_wrote_nothing_writes_as_soon_as_it_sees_why(void **state)
 
 /* A write whose answers are all lost: not a storm, and it says why. */
 static void
-ocf_start_whose_writes_stay_open_pauses_and_tells_why(void **state)
+ocf_start_whose_writes_stay_open_pauses_and_tells_why(void **)
 {
-    (void)state;
     the.probes[0] = (struct answer){OCF_ELSEWHERE, -ERR_NOT_FOUND, "it leads to another"};
     the.acquire = (struct answer){OCF_UNKNOWN, -ERR_UNCERTAIN, "the answer was lost"};
     assert_int_equal(run(&agent, "start", FEW_PROBES), PCMK_OCF_UNKNOWN_ERROR);
@@ -894,9 +861,8 @@ ocf_start_whose_writes_stay_open_pauses_and_tells_why(void **state)
 
 /* What is shown to be here may be what it was before: it is so once a write was accepted. */
 static void
-ocf_start_anew_is_over_when_its_write_is_accepted(void **state)
+ocf_start_anew_is_over_when_its_write_is_accepted(void **)
 {
-    (void)state;
     the.again = the.moves_in = true;
     the.local = OCF_INACTIVE;
     the.probes[0] = (struct answer){OCF_INACTIVE, -ERR_NOT_FOUND, "not on this node"};
@@ -916,9 +882,8 @@ ocf_start_anew_is_over_when_its_write_is_accepted(void **state)
 
 /* All is in place, and the re-write never has an answer: a read that is new enough settles it. */
 static void
-ocf_start_whose_rewrites_have_no_answer_believes_a_new_read(void **state)
+ocf_start_whose_rewrites_have_no_answer_believes_a_new_read(void **)
 {
-    (void)state;
     the.again = the.moves_in = true;
     the.local = OCF_INACTIVE;
     the.probes[0] = (struct answer){OCF_INACTIVE, -ERR_NOT_FOUND, "not on this node"};
@@ -932,9 +897,8 @@ ocf_start_whose_rewrites_have_no_answer_believes_a_new_read(void **state)
 
 /* Exit code 6 bans the resource from all nodes: one read that lags must not do that. */
 static void
-ocf_start_confirms_what_aws_does_not_show(void **state)
+ocf_start_confirms_what_aws_does_not_show(void **)
 {
-    (void)state;
     the.may_be_stale = true;
     the.probes[0] = (struct answer){OCF_INACTIVE, -ERR_NOT_FOUND, "nowhere"};
     the.acquire = (struct answer){.code = -ERR_PARAM, .text = "no route"};
@@ -952,9 +916,8 @@ ocf_start_confirms_what_aws_does_not_show(void **state)
 
 /* A write that was refused is no write: what a later look shows is acted on at once. */
 static void
-ocf_start_anew_that_may_not_write_believes_what_it_sees(void **state)
+ocf_start_anew_that_may_not_write_believes_what_it_sees(void **)
 {
-    (void)state;
     the.again = the.moves_in = true;
     the.local = OCF_INACTIVE;
     the.probes[0] = (struct answer){OCF_INACTIVE, -ERR_NOT_FOUND, "not on this node"};
@@ -974,9 +937,8 @@ ocf_start_anew_that_may_not_write_believes_what_it_sees(void **state)
 
 /* Whoever listens on the way reads the session token. */
 static void
-ocf_validate_warns_of_an_endpoint_without_tls(void **state)
+ocf_validate_warns_of_an_endpoint_without_tls(void **)
 {
-    (void)state;
     assert_int_equal(setenv("OCF_RESKEY_endpoint_url", "http://ec2.example", 1), 0);
     assert_int_equal(run(&agent, "validate-all", "30000"), PCMK_OCF_OK);
     assert_non_null(strstr(told, "WARNING: endpoint_url=\"http://ec2.example\": "));
@@ -991,9 +953,8 @@ ocf_validate_warns_of_an_endpoint_without_tls(void **state)
 }
 
 static void
-ocf_start_unknown_at_the_deadline_fails(void **state)
+ocf_start_unknown_at_the_deadline_fails(void **)
 {
-    (void)state;
     the.probes[0] = (struct answer){OCF_UNKNOWN, -ERR_CONNECT, "nobody there"};
     assert_int_equal(run(&agent, "start", ONE_PROBE), PCMK_OCF_UNKNOWN_ERROR);
     assert_int_equal(the.n_acquires, 0);
@@ -1002,9 +963,8 @@ ocf_start_unknown_at_the_deadline_fails(void **state)
 
 /* The answer to a write was lost: it is looked for before the write is repeated. */
 static void
-ocf_start_uncertain_looks_before_it_writes_again(void **state)
+ocf_start_uncertain_looks_before_it_writes_again(void **)
 {
-    (void)state;
     the.probes[0] = (struct answer){OCF_INACTIVE, -ERR_NOT_FOUND, "nowhere"};
     the.probes[1] = (struct answer){OCF_ACTIVE, 0, ""};
     the.acquire = (struct answer){.code = -ERR_UNCERTAIN, .text = "lost"};
@@ -1018,9 +978,8 @@ ocf_start_uncertain_looks_before_it_writes_again(void **state)
 
 /* A call that was not made any more, for want of time, says less than the one before it. */
 static void
-ocf_start_without_time_for_another_look_tells_what_it_saw(void **state)
+ocf_start_without_time_for_another_look_tells_what_it_saw(void **)
 {
-    (void)state;
     the.probes[0] = (struct answer){OCF_UNKNOWN, -ERR_CONNECT, "cannot connect"};
     the.probes[1] = (struct answer){OCF_UNKNOWN, -ERR_DEADLINE, "no turn in time"};
     assert_int_equal(run(&agent, "start", FEW_PROBES), PCMK_OCF_UNKNOWN_ERROR);
@@ -1032,9 +991,8 @@ ocf_start_without_time_for_another_look_tells_what_it_saw(void **state)
 /* --- monitor --------------------------------------------------------------------------------- */
 
 static void
-ocf_monitor_settling_is_here(void **state)
+ocf_monitor_settling_is_here(void **)
 {
-    (void)state;
     the.probes[0] = (struct answer){OCF_PROPAGATING, -ERR_CONFLICT, "PENDING"};
     the.local = OCF_ACTIVE;
     assert_int_equal(run(&agent, "monitor", "30000"), PCMK_OCF_OK);
@@ -1046,14 +1004,13 @@ ocf_monitor_settling_is_here(void **state)
 
 /* Nothing was started here, so what AWS shows is another's, or a leftover. */
 static void
-ocf_monitor_absent_here_whatever_aws_says(void **state)
+ocf_monitor_absent_here_whatever_aws_says(void **)
 {
     static const struct answer answers[] = {{OCF_PROPAGATING, -ERR_CONFLICT, "PENDING"},
                                             {OCF_DEGRADED, -ERR_NOT_FOUND, "in part"},
                                             {OCF_UNKNOWN, -ERR_CONNECT, "nobody there"},
                                             {OCF_ACTIVE, 0, ""}};
 
-    (void)state;
     the.local = OCF_INACTIVE;
     for (size_t i = 0; i < ARRAY_LEN(answers); i++) {
         the.probes[0] = answers[i];
@@ -1065,9 +1022,8 @@ ocf_monitor_absent_here_whatever_aws_says(void **state)
 
 /* 7 would say that it was certainly lost. */
 static void
-ocf_monitor_ended_by_a_signal_before_a_loss_is_confirmed_fails(void **state)
+ocf_monitor_ended_by_a_signal_before_a_loss_is_confirmed_fails(void **)
 {
-    (void)state;
     the.terminate = true;
     the.local = OCF_ACTIVE;
     the.probes[0] = (struct answer){OCF_ELSEWHERE, -ERR_NOT_FOUND, "it leads to another"};
@@ -1078,11 +1034,10 @@ ocf_monitor_ended_by_a_signal_before_a_loss_is_confirmed_fails(void **state)
 
 /* A read may lag behind a write: whoever has no time for another has not seen a loss. */
 static void
-ocf_monitor_without_time_to_confirm_a_loss_cannot_tell(void **state)
+ocf_monitor_without_time_to_confirm_a_loss_cannot_tell(void **)
 {
     static const enum ocf_state lost[] = {OCF_ELSEWHERE, OCF_INACTIVE};
 
-    (void)state;
     the.local = OCF_ACTIVE;
     for (size_t i = 0; i < ARRAY_LEN(lost); i++) {
         the.probes[0] = (struct answer){lost[i], -ERR_NOT_FOUND, "it leads to another"};
@@ -1102,9 +1057,8 @@ ocf_monitor_without_time_to_confirm_a_loss_cannot_tell(void **state)
 
 /* It was confirmed once; that there is no time for another read does not make it unknown. */
 static void
-ocf_monitor_confirmed_loss_outlasts_a_read_that_is_cut_short(void **state)
+ocf_monitor_confirmed_loss_outlasts_a_read_that_is_cut_short(void **)
 {
-    (void)state;
     the.local = OCF_ACTIVE;
     the.probes[0] = the.probes[1] = (struct answer){OCF_ELSEWHERE, -ERR_NOT_FOUND, "led away"};
     the.probes[2] = (struct answer){OCF_UNKNOWN, -ERR_DEADLINE, "no time"};
@@ -1121,9 +1075,8 @@ ocf_monitor_confirmed_loss_outlasts_a_read_that_is_cut_short(void **state)
 
 /* A start reads what AWS has, so a silence before it is over: it may be of the week before. */
 static void
-ocf_monitor_counts_no_silence_from_before_a_start(void **state)
+ocf_monitor_counts_no_silence_from_before_a_start(void **)
 {
-    (void)state;
     assert_int_equal(setenv("OCF_RESKEY_unknown_limit", "1s", 1), 0);
     the.local = OCF_ACTIVE;
     the.probes[0] = (struct answer){OCF_UNKNOWN, -ERR_CONNECT, "nobody there"};
@@ -1143,11 +1096,10 @@ ocf_monitor_counts_no_silence_from_before_a_start(void **state)
 /* The cluster keeps it stopped there: what would be "active" or "failed" would have it recovered.
  */
 static void
-ocf_monitor_of_role_stopped_that_cannot_tell_is_not_running(void **state)
+ocf_monitor_of_role_stopped_that_cannot_tell_is_not_running(void **)
 {
     static const char *const policies[] = {"degraded", "ok", "fail"};
 
-    (void)state;
     the.probes[0] = (struct answer){OCF_UNKNOWN, -ERR_SYSTEM, "cannot look"};
     assert_int_equal(setenv("OCF_RESKEY_CRM_meta_role", "Stopped", 1), 0);
     for (size_t i = 0; i < ARRAY_LEN(policies); i++) {
@@ -1159,7 +1111,7 @@ ocf_monitor_of_role_stopped_that_cannot_tell_is_not_running(void **state)
 
 /* What a start had to leave is finished by the monitor of a resource that runs, and by no other. */
 static void
-ocf_monitor_finishes_what_a_start_left(void **state)
+ocf_monitor_finishes_what_a_start_left(void **)
 {
     static const struct {
         const char *name;
@@ -1171,27 +1123,27 @@ ocf_monitor_finishes_what_a_start_left(void **state)
         unsigned n_finishes;
         int code;
     } cases[] = {
-        {"all is here", "monitor", NULL, NULL, OCF_ACTIVE, OCF_ACTIVE, 1, PCMK_OCF_OK},
-        {"some was left", "monitor", NULL, NULL, OCF_DEGRADED, OCF_ACTIVE, 1, PCMK_OCF_OK},
-        {"some is left still", "monitor", NULL, NULL, OCF_DEGRADED, OCF_DEGRADED, 1,
+        {"all is here", "monitor", nullptr, nullptr, OCF_ACTIVE, OCF_ACTIVE, 1, PCMK_OCF_OK},
+        {"some was left", "monitor", nullptr, nullptr, OCF_DEGRADED, OCF_ACTIVE, 1, PCMK_OCF_OK},
+        {"some is left still", "monitor", nullptr, nullptr, OCF_DEGRADED, OCF_DEGRADED, 1,
          PCMK_OCF_DEGRADED},
-        {"found by finish", "monitor", NULL, NULL, OCF_ACTIVE, OCF_DEGRADED, 1, PCMK_OCF_DEGRADED},
-        {"AWS silent", "monitor", NULL, NULL, OCF_UNKNOWN, OCF_UNKNOWN, 1, PCMK_OCF_DEGRADED},
+        {"found by finish", "monitor", nullptr, nullptr, OCF_ACTIVE, OCF_DEGRADED, 1,
+         PCMK_OCF_DEGRADED},
+        {"AWS silent", "monitor", nullptr, nullptr, OCF_UNKNOWN, OCF_UNKNOWN, 1, PCMK_OCF_DEGRADED},
         {"role Stopped", "monitor", "OCF_RESKEY_CRM_meta_role", "Stopped", OCF_DEGRADED, OCF_ACTIVE,
          0, PCMK_OCF_DEGRADED},
-        {"probe", "probe", NULL, NULL, OCF_DEGRADED, OCF_FAILED, 0, PCMK_OCF_OK},
-        {"start", "start", NULL, NULL, OCF_ACTIVE, OCF_FAILED, 0, PCMK_OCF_OK},
-        {"reload", "reload-agent", NULL, NULL, OCF_ACTIVE, OCF_FAILED, 0, PCMK_OCF_OK},
-        {"stop", "stop", NULL, NULL, OCF_ACTIVE, OCF_FAILED, 0, PCMK_OCF_OK},
+        {"probe", "probe", nullptr, nullptr, OCF_DEGRADED, OCF_FAILED, 0, PCMK_OCF_OK},
+        {"start", "start", nullptr, nullptr, OCF_ACTIVE, OCF_FAILED, 0, PCMK_OCF_OK},
+        {"reload", "reload-agent", nullptr, nullptr, OCF_ACTIVE, OCF_FAILED, 0, PCMK_OCF_OK},
+        {"stop", "stop", nullptr, nullptr, OCF_ACTIVE, OCF_FAILED, 0, PCMK_OCF_OK},
     };
 
-    (void)state;
     the.local = OCF_ACTIVE;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         print_message("  %s\n", cases[i].name);
         the.probes[0] = (struct answer){cases[i].found, -ERR_NOT_FOUND, "found"};
         the.write_deferred = (struct answer){cases[i].verdict, -ERR_CONNECT, "left"};
-        if (cases[i].variable != NULL) {
+        if (cases[i].variable != nullptr) {
             assert_int_equal(setenv(cases[i].variable, cases[i].value, 1), 0);
         }
         assert_int_equal(run(&finishes, cases[i].action, "30000"), cases[i].code);
@@ -1199,9 +1151,9 @@ ocf_monitor_finishes_what_a_start_left(void **state)
         assert_int_equal(the.n_acquires, 0);
         if (cases[i].n_finishes > 0) {
             assert_int_equal(the.found, cases[i].found);
-            assert_ptr_equal(strstr(told, "found"), NULL);
+            assert_null(strstr(told, "found"));
         }
-        if (cases[i].variable != NULL) {
+        if (cases[i].variable != nullptr) {
             (void)unsetenv(cases[i].variable);
         }
     }
@@ -1209,9 +1161,8 @@ ocf_monitor_finishes_what_a_start_left(void **state)
 
 /* AWS may take so long not to answer the first read that no time is left for a second one. */
 static void
-ocf_reload_reports_the_error_of_its_first_read(void **state)
+ocf_reload_reports_the_error_of_its_first_read(void **)
 {
-    (void)state;
     the.local = OCF_ACTIVE;
     the.probes[0] = (struct answer){OCF_UNKNOWN, -ERR_TIMEOUT, "no answer in time: host"};
     the.probes[1] = (struct answer){OCF_UNKNOWN, -ERR_DEADLINE, "deadline reached"};
@@ -1224,9 +1175,8 @@ ocf_reload_reports_the_error_of_its_first_read(void **state)
 
 /* Pacemaker's timer also counts the loading and the exit, which take seconds under load. */
 static void
-ocf_monitor_leaves_an_overloaded_node_time_to_end_it(void **state)
+ocf_monitor_leaves_an_overloaded_node_time_to_end_it(void **)
 {
-    (void)state;
     the.local = OCF_ACTIVE;
     the.probes[0] = (struct answer){OCF_UNKNOWN, -ERR_TIMEOUT, "no answer in time: host"};
     assert_int_equal(run(&agent, "monitor", "30000"), PCMK_OCF_DEGRADED);
@@ -1245,11 +1195,10 @@ note_time_left(struct ocf_ctx *ctx)
 
 /* crm_resource may kill an agent that prints in the last second of its timeout. */
 static void
-ocf_validation_ends_before_the_last_second(void **state)
+ocf_validation_ends_before_the_last_second(void **)
 {
     struct ocf_agent timed = agent;
 
-    (void)state;
     timed.preflight = note_time_left;
     assert_int_equal(setenv("OCF_CHECK_LEVEL", "10", 1), 0);
     assert_int_equal(run(&timed, "validate-all", "11000"), PCMK_OCF_OK);
@@ -1260,9 +1209,8 @@ ocf_validation_ends_before_the_last_second(void **state)
 
 /* Pacemaker recovers nothing while a reload runs. */
 static void
-ocf_reload_does_not_wait_long_for_a_silent_aws(void **state)
+ocf_reload_does_not_wait_long_for_a_silent_aws(void **)
 {
-    (void)state;
     the.local = OCF_ACTIVE;
     the.probes[0] = (struct answer){OCF_UNKNOWN, -ERR_RESOLVE, "cannot resolve host"};
     the.probes[1] = (struct answer){OCF_ACTIVE, 0, "active"};
@@ -1277,9 +1225,8 @@ ocf_reload_does_not_wait_long_for_a_silent_aws(void **state)
 
 /* A part that is wrong still is repaired when the user wants that. */
 static void
-ocf_monitor_repairs_what_finish_does_not(void **state)
+ocf_monitor_repairs_what_finish_does_not(void **)
 {
-    (void)state;
     the.local = OCF_ACTIVE;
     the.probes[0] = (struct answer){OCF_DEGRADED, -ERR_NOT_FOUND, "found"};
     the.probes[1] = (struct answer){OCF_ACTIVE, 0, ""};
@@ -1295,9 +1242,8 @@ ocf_monitor_repairs_what_finish_does_not(void **state)
 
 /* Where the cluster keeps it stopped, and in a probe, what leads here in part is not taken. */
 static void
-ocf_monitor_repairs_nothing_where_it_is_kept_stopped(void **state)
+ocf_monitor_repairs_nothing_where_it_is_kept_stopped(void **)
 {
-    (void)state;
     the.local = OCF_ACTIVE;
     the.probes[0] = (struct answer){OCF_DEGRADED, -ERR_NOT_FOUND, "in part"};
     assert_int_equal(setenv("OCF_RESKEY_on_drift", "repair", 1), 0);
@@ -1311,11 +1257,10 @@ ocf_monitor_repairs_nothing_where_it_is_kept_stopped(void **state)
 }
 
 static void
-ocf_monitor_repairs_nothing_while_the_cluster_does_not_answer(void **state)
+ocf_monitor_repairs_nothing_while_the_cluster_does_not_answer(void **)
 {
     static const char *const scripts[] = {"exit 124", "echo no XML", "kill -9 $$"};
 
-    (void)state;
     the.local = OCF_ACTIVE;
     the.probes[0] = (struct answer){OCF_DEGRADED, -ERR_NOT_FOUND, "in part"};
     assert_int_equal(setenv("OCF_RESKEY_on_drift", "repair", 1), 0);
@@ -1328,9 +1273,8 @@ ocf_monitor_repairs_nothing_while_the_cluster_does_not_answer(void **state)
 
 /* A read that lags behind the repair is no loss, and an answer that was lost no failure of it. */
 static void
-ocf_monitor_looks_again_after_a_repair(void **state)
+ocf_monitor_looks_again_after_a_repair(void **)
 {
-    (void)state;
     the.local = OCF_ACTIVE;
     assert_int_equal(setenv("OCF_RESKEY_on_drift", "repair", 1), 0);
     the.probes[0] = (struct answer){OCF_DEGRADED, -ERR_NOT_FOUND, "found"};
@@ -1351,7 +1295,7 @@ ocf_monitor_keeps_the_advice_of_a_failed_repair_and_of_a_possible_loss(void **st
     const struct fake *f = *state;
     char path[PATH_MAX];
     char logged[4096] = "";
-    FILE *file = NULL;
+    FILE *file = nullptr;
 
     the.local = OCF_ACTIVE;
     the.advice = "mend it";
@@ -1380,10 +1324,10 @@ ocf_warn_is_one_line_with_advice(void **state)
 {
     struct fake *f = *state;
     struct fake_instance_stderr caught;
-    struct err e = {0};
+    struct err e = {};
     FAKE_INSTANCE ctx;
 
-    fake_instance_init(f, &ctx, NULL);
+    fake_instance_init(f, &ctx, nullptr);
     (void)err_set(&e, ERR_DENIED, "DisassociateAddress: UnauthorizedOperation: m");
     (void)snprintf(e.action, sizeof(e.action), "ec2:DisassociateAddress");
     fake_instance_stderr_begin(&caught);
@@ -1411,12 +1355,12 @@ static void
 ocf_aws_asks_for_the_region_once(void **state)
 {
     struct fake *f = *state;
-    struct aws_session *session = NULL;
-    struct err e = {0};
+    struct aws_session *session = nullptr;
+    struct err e = {};
     FAKE_INSTANCE ctx;
 
-    fake_instance_init(f, &ctx, NULL);
-    ctx.client.session = (struct aws_session){0};
+    fake_instance_init(f, &ctx, nullptr);
+    ctx.client.session = (struct aws_session){};
     FAKE_SCRIPT(f, IMDS_GIVES_TOKEN, IMDS_GIVES("/latest/meta-data/placement/region", ""),
                 IMDS_GIVES("/latest/meta-data/placement/region", "eu-west-1"));
     assert_int_equal(ocf_aws(&ctx, &session, &e), -ERR_MALFORMED);
@@ -1436,12 +1380,12 @@ ocf_aws_with_a_region_asks_nothing(void **state)
     static const struct aws_params params = {
         .client = {.region = "us-gov-west-1", .metadata_url = FAKE_IMDS}};
     struct fake *f = *state;
-    struct aws_session *session = NULL;
-    struct err e = {0};
+    struct aws_session *session = nullptr;
+    struct err e = {};
     FAKE_INSTANCE ctx;
 
-    fake_instance_init(f, &ctx, NULL);
-    ctx.client.session = (struct aws_session){0};
+    fake_instance_init(f, &ctx, nullptr);
+    ctx.client.session = (struct aws_session){};
     fake_instance_set_params(&ctx, &params);
     assert_int_equal(ocf_aws(&ctx, &session, &e), 0);
     assert_string_equal(session->region, "us-gov-west-1");
@@ -1452,13 +1396,13 @@ ocf_aws_with_a_region_asks_nothing(void **state)
 
 /* An answer of STS with keys that no time ends. */
 #define STS_GIVES(role, key_id)                                                                    \
-    {                                                                                              \
-        .url = "https://sts.ap-northeast-1.", .body = "role%2F" role, .status = 200,               \
-        .answer = "<AssumeRoleResponse><AssumeRoleResult><Credentials><AccessKeyId>" key_id        \
-                  "</AccessKeyId><SecretAccessKey>s</SecretAccessKey><SessionToken>t"              \
-                  "</SessionToken><Expiration>2036-11-21T12:00:00Z</Expiration></Credentials>"     \
-                  "</AssumeRoleResult></AssumeRoleResponse>"                                       \
-    }
+    {.url = "https://sts.ap-northeast-1.",                                                         \
+     .body = "role%2F" role,                                                                       \
+     .status = 200,                                                                                \
+     .answer = "<AssumeRoleResponse><AssumeRoleResult><Credentials><AccessKeyId>" key_id           \
+               "</AccessKeyId><SecretAccessKey>s</SecretAccessKey><SessionToken>t"                 \
+               "</SessionToken><Expiration>2036-11-21T12:00:00Z</Expiration></Credentials>"        \
+               "</AssumeRoleResult></AssumeRoleResponse>"}
 
 /* Make a call in each region, and say with which key it was signed. */
 static void
@@ -1466,8 +1410,8 @@ assert_signed_in(struct ocf_ctx *ctx, struct fake *f, const char *region, const 
 {
     static const struct aws_service ec2 = {.prefix = "ec2", .env_name = "EC2", .version = "1"};
     OCF_AWS_CALL struct aws_call c;
-    struct aws_session *session = NULL;
-    struct err e = {0};
+    struct aws_session *session = nullptr;
+    struct err e = {};
     char host[96];
     char scope[128];
 
@@ -1501,8 +1445,8 @@ ocf_aws_in_gives_each_region_its_role_and_asks_the_own_sts(void **state)
 
     assert_int_equal(setenv("AWS_ACCESS_KEY_ID", "AKIDENV", 1), 0);
     assert_int_equal(setenv("AWS_SECRET_ACCESS_KEY", FAKE_SECRET, 1), 0);
-    fake_instance_init(f, &ctx, NULL);
-    ctx.client.session = (struct aws_session){0};
+    fake_instance_init(f, &ctx, nullptr);
+    ctx.client.session = (struct aws_session){};
     ctx.cache.dir_fd = -1;
     fake_instance_set_params(&ctx, &params);
     FAKE_SCRIPT(f, STS_GIVES("own&", "ASIAOWN"), STS_GIVES("asia&", "ASIAASIA"),
@@ -1526,15 +1470,15 @@ ocf_aws_in_without_a_role_uses_the_keys_themselves(void **state)
                    .role_arn = {.items = {{"ap-northeast-3", ROLE_OF("asia")}}, .n = 1},
                    .api_timeout_ms = 5000}};
     struct fake *f = *state;
-    struct aws_session *own = NULL;
-    struct aws_session *again = NULL;
-    struct err e = {0};
+    struct aws_session *own = nullptr;
+    struct aws_session *again = nullptr;
+    struct err e = {};
     FAKE_INSTANCE ctx;
 
     assert_int_equal(setenv("AWS_ACCESS_KEY_ID", "AKIDENV", 1), 0);
     assert_int_equal(setenv("AWS_SECRET_ACCESS_KEY", FAKE_SECRET, 1), 0);
-    fake_instance_init(f, &ctx, NULL);
-    ctx.client.session = (struct aws_session){0};
+    fake_instance_init(f, &ctx, nullptr);
+    ctx.client.session = (struct aws_session){};
     fake_instance_set_params(&ctx, &params);
     FAKE_SCRIPT(f, STS_GIVES("asia&", "ASIAASIA"),
                 {.url = "https://ec2.", .status = 200, .answer = "<R/>", .times = 3});
@@ -1551,12 +1495,12 @@ static void
 ocf_aws_in_needs_the_own_region(void **state)
 {
     struct fake *f = *state;
-    struct aws_session *session = NULL;
-    struct err e = {0};
+    struct aws_session *session = nullptr;
+    struct err e = {};
     FAKE_INSTANCE ctx;
 
-    fake_instance_init(f, &ctx, NULL);
-    ctx.client.session = (struct aws_session){0};
+    fake_instance_init(f, &ctx, nullptr);
+    ctx.client.session = (struct aws_session){};
     FAKE_SCRIPT(f, IMDS_GIVES_TOKEN, IMDS_GIVES("/latest/meta-data/placement/region", ""));
     assert_int_equal(ocf_aws_in(&ctx, "eu-west-1", &session, &e), -ERR_MALFORMED);
     assert_null(ctx.client.remotes);
@@ -1571,22 +1515,22 @@ ocf_node_url_of_parameter_environment_and_default(void **state)
         const char *url;
     } cases[] = {
         {"http://192.0.2.1", "http://192.0.2.2", "http://192.0.2.1"},
-        {NULL, "http://192.0.2.2", "http://192.0.2.2"},
-        {NULL, "", IMDS_DEFAULT_URL},
-        {NULL, NULL, IMDS_DEFAULT_URL},
+        {nullptr, "http://192.0.2.2", "http://192.0.2.2"},
+        {nullptr, "", IMDS_DEFAULT_URL},
+        {nullptr, nullptr, IMDS_DEFAULT_URL},
     };
     struct fake *f = *state;
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct aws_params params = {.client.metadata_url = cases[i].parameter};
-        struct ec2_instance *node = NULL;
-        struct err e = {0};
+        struct ec2_instance *node = nullptr;
+        struct err e = {};
         FAKE_INSTANCE ctx;
 
-        fake_instance_init(f, &ctx, NULL);
+        fake_instance_init(f, &ctx, nullptr);
         fake_instance_set_params(&ctx, &params);
         (void)unsetenv("AWS_EC2_METADATA_SERVICE_ENDPOINT");
-        if (cases[i].variable != NULL) {
+        if (cases[i].variable != nullptr) {
             (void)setenv("AWS_EC2_METADATA_SERVICE_ENDPOINT", cases[i].variable, 1);
         }
         assert_int_equal(ocf_ec2_instance(&ctx, &node, &e), 0);
@@ -1605,11 +1549,10 @@ ocf_node_url_of_parameter_environment_and_default(void **state)
 
 /* Neither a core, also by a program that takes cores, nor libcurl's key log is written. */
 static void
-ocf_main_leaves_no_copy_of_its_memory(void **state)
+ocf_main_leaves_no_copy_of_its_memory(void **)
 {
     struct rlimit core = {1, 1};
 
-    (void)state;
     assert_int_equal(setenv("SSLKEYLOGFILE", "/nonexistent/keys", 1), 0);
     assert_int_equal(prctl(PR_SET_DUMPABLE, 1, 0, 0, 0), 0);
     assert_int_equal(run(&agent, "stop", FEW_PROBES), PCMK_OCF_OK);
@@ -1620,12 +1563,11 @@ ocf_main_leaves_no_copy_of_its_memory(void **state)
 }
 
 static void
-ocf_finding_is_one_line_without_commands(void **state)
+ocf_finding_is_one_line_without_commands(void **)
 {
     struct ocf_ctx ctx = {.agent = &agent};
     struct fake_instance_stderr caught;
 
-    (void)state;
     fake_instance_stderr_begin(&caught);
     ocf_passed(&ctx, "record \"%s\"", "a\nocf-exit-reason:b\x1b[2J\xc2\x9b\xff");
     fake_instance_stderr_end(&caught, told, sizeof(told));
@@ -1633,13 +1575,12 @@ ocf_finding_is_one_line_without_commands(void **state)
 }
 
 static void
-ocf_finding_of_names_an_action_once(void **state)
+ocf_finding_of_names_an_action_once(void **)
 {
     struct ocf_ctx ctx = {.agent = &agent};
     struct fake_instance_stderr caught;
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     (void)err_set(&e, ERR_TOO_BIG, "DescribeAddresses: more than 200 pages");
     fake_instance_stderr_begin(&caught);
     ocf_finding_of(&ctx, "ec2:DescribeAddresses", &e);

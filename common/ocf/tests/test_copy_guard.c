@@ -68,13 +68,13 @@ set_cluster(const struct copy_case *c)
 static void
 run_case(struct fake *f, const struct copy_case *c)
 {
-    static const struct link_ops links = {0};
+    static const struct link_ops links = {};
     static const struct ocf_agent agent = {.metadata.name = "test", .links = &links};
     struct fake_rule imds[] = {IMDS_GIVES_TOKEN, IMDS_GIVES("/latest/meta-data/instance-id", OWN),
                                IMDS_GIVES("/latest/meta-data/mac", FAKE_MAC), IMDS_GIVES_IDS};
     size_t n_before = fake_count(f, "DescribeInstances");
     FAKE_INSTANCE ctx;
-    struct err e = {0};
+    struct err e = {};
     int rc = 0;
 
     set_cluster(c);
@@ -84,14 +84,14 @@ run_case(struct fake *f, const struct copy_case *c)
     fake_script(f, imds, ARRAY_LEN(imds));
     fake_env("AWS_ACCESS_KEY_ID", FAKE_KEY_ID);
     fake_env("AWS_SECRET_ACCESS_KEY", FAKE_SECRET);
-    if (c->ec2.body != NULL) {
+    if (c->ec2.body != nullptr) {
         FAKE_SCRIPT(f, c->ec2);
     }
     fake_instance_init(f, &ctx, &agent);
     rc = ocf_refuse_in_copy(&ctx, &e);
-    if (rc != (c->original == NULL ? 0 : -ERR_CONFLICT) ||
-        (c->original != NULL && strstr(e.text, c->original) == NULL) ||
-        (fake_count(f, "DescribeInstances") > n_before) != (c->ec2.body != NULL)) {
+    if (rc != (c->original == nullptr ? 0 : -ERR_CONFLICT) ||
+        (c->original != nullptr && strstr(e.text, c->original) == nullptr) ||
+        (fake_count(f, "DescribeInstances") > n_before) != (c->ec2.body != nullptr)) {
         fail_msg("%s: result %d, \"%s\"", c->name, rc, e.text);
     }
 }
@@ -100,7 +100,7 @@ static void
 run_cases(const struct copy_case *cases, size_t n)
 {
     for (size_t i = 0; i < n; i++) {
-        void *f = NULL;
+        void *f = nullptr;
 
         assert_int_equal(fake_setup(&f), 0);
         run_case(f, &cases[i]);
@@ -109,7 +109,7 @@ run_cases(const struct copy_case *cases, size_t n)
 }
 
 static void
-copy_is_refused(void **state)
+copy_is_refused(void **)
 {
     static const struct copy_case cases[] = {
         {"another VPC with the same addresses", WERE_IN(OTHER_VPC),
@@ -131,17 +131,16 @@ copy_is_refused(void **state)
          SHOWS(RUNS(I1, OTHER_VPC, "10.9.0.1") RUNS(I2, OTHER_VPC, "10.9.0.2")), .original = I1},
     };
 
-    (void)state;
     run_cases(cases, ARRAY_LEN(cases));
 }
 
 static void
-original_and_its_successors_go_on(void **state)
+original_and_its_successors_go_on(void **)
 {
     static const struct copy_case cases[] = {
-        {"no records", "", "", .original = NULL},
+        {"no records", "", "", .original = nullptr},
         {"the recorded instance", RECORD(OWN, FAKE_VPC " " A1), RECORD(I2, FAKE_VPC " " A2),
-         .original = NULL},
+         .original = nullptr},
         {"a replaced node whose predecessor still runs", WERE_IN(FAKE_VPC),
          SHOWS(RUNS(I1, FAKE_VPC, "10.0.2.77") RUNS(I2, FAKE_VPC, A2))},
         {"the same, after its peer was fenced", WERE_IN(FAKE_VPC), .is_alone = true,
@@ -164,7 +163,6 @@ original_and_its_successors_go_on(void **state)
         {"EC2 fails", WERE_IN(OTHER_VPC), FAILS(503, "Unavailable")},
     };
 
-    (void)state;
     run_cases(cases, ARRAY_LEN(cases));
 }
 

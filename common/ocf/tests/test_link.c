@@ -2,26 +2,18 @@
 #include "tests/fake_instance.h"
 
 #include "aws/ec2.h"
+#include "ocf/link.h"
 
 #include <sys/wait.h>
 
 #define TAKEN "someone took the IP"
 
-#define FINE                                                                                       \
-    {                                                                                              \
-        .status = 200, .answer = "<R><return>true</return></R>"                                    \
-    }
-#define REFUSES(status_, code)                                                                     \
-    {                                                                                              \
-        .status = (status_), .answer = FAKE_EC2_ERROR(code, "m")                                   \
-    }
-#define DENIED REFUSES(403, "UnauthorizedOperation")
-#define GONE   REFUSES(400, "InvalidThing.NotFound")
-#define WOULD  REFUSES(412, "DryRunOperation")
-#define LOST                                                                                       \
-    {                                                                                              \
-        .error = ERR_NETWORK, .sent = true                                                         \
-    }
+#define FINE                   {.status = 200, .answer = "<R><return>true</return></R>"}
+#define REFUSES(status_, code) {.status = (status_), .answer = FAKE_EC2_ERROR(code, "m")}
+#define DENIED                 REFUSES(403, "UnauthorizedOperation")
+#define GONE                   REFUSES(400, "InvalidThing.NotFound")
+#define WOULD                  REFUSES(412, "DryRunOperation")
+#define LOST                   {.error = ERR_NETWORK, .sent = true}
 
 /*
  * What AWS shows, one letter for each of the links a, b, c: Right, Drifted, Elsewhere, Missing;
@@ -43,7 +35,7 @@ read_links(struct ocf_ctx *ctx, struct err *e)
     static const enum clients effects['Z'] = {['H'] = CLIENTS_SERVED, ['C'] = CLIENTS_LOST};
 
     read_left_ms = deadline_left_ms(ctx->deadline);
-    for (size_t i = 0; shown != NULL && shown[i] != '\0'; i++) {
+    for (size_t i = 0; shown != nullptr && shown[i] != '\0'; i++) {
         const struct link l = {.fit = fits[(int)shown[i]],
                                .clients = effects[(int)shown[i]],
                                .advice = "mend it",
@@ -53,16 +45,15 @@ read_links(struct ocf_ctx *ctx, struct err *e)
 
         link_add(ctx, &l, "%s is wrong", l.container);
     }
-    return shown == NULL ? err_set(e, ERR_CONNECT, "silent") : 0;
+    return shown == nullptr ? err_set(e, ERR_CONNECT, "silent") : 0;
 }
 
 static void
-call(struct ocf_ctx *ctx, const struct link *l, enum link_change change, bool dry_run,
+call(struct ocf_ctx *, const struct link *l, enum link_change change, bool dry_run,
      struct aws_call *ret)
 {
     static const char *const actions[] = {"Take", "Release", "Evict"};
 
-    (void)ctx;
     aws_call_init(ret, &ec2_service, actions[change]);
     aws_call_param(ret, l->container, "Link");
     ec2_ask_dry_run(ret, dry_run);
@@ -83,13 +74,13 @@ static const struct ocf_agent agent = {.metadata = {.name = "test"}, .links = &o
 static void
 begin(struct fake *f, struct ocf_ctx *ctx, const char *links, const struct fake_rule answers[3])
 {
-    struct err e = {0};
+    struct err e = {};
 
     print_message("  %s\n", links);
     shown = links;
     fake_instance_init(f, ctx, &agent);
     assert_int_equal(link_read(ctx, &e), 0);
-    for (size_t i = 0; answers != NULL && i < 3; i++) {
+    for (size_t i = 0; answers != nullptr && i < 3; i++) {
         if (answers[i].status != 0 || answers[i].error != 0 || answers[i].given_up != 0) {
             fake_script(f, &answers[i], 1);
         }
@@ -110,7 +101,7 @@ assert_requests(const struct fake *f, size_t first, const char *expected)
         buf_addf(&text, "%.*s %.1s", (int)strcspn(action, "&"), action,
                  strstr(action, "Link=") + strlen("Link="));
         /* libcurl must not repeat a write by itself. */
-        assert_int_equal(q->fresh, strstr(action, "DryRun=true") == NULL);
+        assert_int_equal(q->fresh, strstr(action, "DryRun=true") == nullptr);
     }
     assert_string_equal(buf_str(&text), expected);
 }
@@ -137,10 +128,10 @@ link_state_names_the_first_link_that_is_not_right(void **state)
     };
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct err why = {0};
+        struct err why = {};
         FAKE_INSTANCE ctx;
 
-        begin(*state, &ctx, cases[i].links, NULL);
+        begin(*state, &ctx, cases[i].links, nullptr);
         assert_int_equal(link_state(&ctx, &why), cases[i].state);
         assert_string_equal(MESSAGE(&why), cases[i].reason);
     }
@@ -161,10 +152,10 @@ link_state_reports_the_worst_effect_on_clients(void **state)
     };
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct err why = {0};
+        struct err why = {};
         FAKE_INSTANCE ctx;
 
-        begin(*state, &ctx, cases[i].links, NULL);
+        begin(*state, &ctx, cases[i].links, nullptr);
         (void)link_state(&ctx, &why);
         assert_int_equal(why.clients, cases[i].clients);
         assert_memory_equal(why.text, cases[i].text, strlen(cases[i].text));
@@ -194,15 +185,15 @@ link_probe_asks_no_more_than_it_needs(void **state)
         {MONITOR, OCF_ACTIVE, 0, "R", OCF_ACTIVE, "IA", ""},
         {MONITOR, OCF_ACTIVE, 0, "E", OCF_ELSEWHERE, "IA", "a is wrong"},
         {MONITOR, OCF_ACTIVE, 0, "ER", OCF_DEGRADED, "IA", "a is wrong"},
-        {MONITOR, OCF_ACTIVE, 0, NULL, OCF_UNKNOWN, "IA", TAKEN ", and silent"},
-        {MONITOR, OCF_ACTIVE, -ERR_CONNECT, NULL, OCF_UNKNOWN, "IA", "silent"},
+        {MONITOR, OCF_ACTIVE, 0, nullptr, OCF_UNKNOWN, "IA", TAKEN ", and silent"},
+        {MONITOR, OCF_ACTIVE, -ERR_CONNECT, nullptr, OCF_UNKNOWN, "IA", "silent"},
         {DEPTH_9, OCF_ACTIVE, 1, "M", OCF_ACTIVE, "I", ""},
         {DEPTH_10, OCF_ACTIVE, 1, "M", OCF_INACTIVE, "IA", "a is wrong"},
-        {DEPTH_10, OCF_ACTIVE, 0, NULL, OCF_UNKNOWN, "IA", TAKEN ", and silent"},
+        {DEPTH_10, OCF_ACTIVE, 0, nullptr, OCF_UNKNOWN, "IA", TAKEN ", and silent"},
         {START, OCF_ACTIVE, 1, "R", OCF_ACTIVE, "A", ""},
         {START, OCF_INACTIVE, 1, "R", OCF_INACTIVE, "A", "local"},
         {START, OCF_INACTIVE, 1, "E", OCF_ELSEWHERE, "A", "a is wrong"},
-        {START, OCF_INACTIVE, 1, NULL, OCF_UNKNOWN, "A", "silent"},
+        {START, OCF_INACTIVE, 1, nullptr, OCF_UNKNOWN, "A", "silent"},
         {START, OCF_UNKNOWN, 1, "R", OCF_UNKNOWN, "A", "local"},
     };
 
@@ -221,16 +212,16 @@ link_probe_asks_no_more_than_it_needs(void **state)
         link_probe(&ctx, cases[i].kind == RELEASES, &p);
         assert_int_equal(p.state, cases[i].state);
         assert_string_equal(p.why.text, cases[i].reason);
-        assert_int_equal(p.unconfirmed, strstr(p.why.text, TAKEN) != NULL);
+        assert_int_equal(p.unconfirmed, strstr(p.why.text, TAKEN) != nullptr);
         /* A silent IMDS leaves half of the time to the API. */
-        assert_int_equal(imds_left_ms, strchr(cases[i].asked, 'I') != NULL ? imds_ms : 0);
-        assert_int_equal(read_left_ms, strchr(cases[i].asked, 'A') != NULL ? 30000 : 0);
+        assert_int_equal(imds_left_ms, strchr(cases[i].asked, 'I') != nullptr ? imds_ms : 0);
+        assert_int_equal(read_left_ms, strchr(cases[i].asked, 'A') != nullptr ? 30000 : 0);
         assert_int_equal(deadline_left_ms(ctx.deadline), 30000);
     }
 }
 
 #define ALL_THREE "Take a, Take b, Take c"
-#define WARNING   "WARNING: " OCF_REWRITE_FAILED ": IAM denies ec2:Take; allow it in the IAM policy\n"
+#define WARNING "WARNING: " OCF_REWRITE_FAILED ": IAM denies ec2:Take; allow it in the IAM policy\n"
 
 static void
 link_take_sums_up_the_writes(void **state)
@@ -244,7 +235,7 @@ link_take_sums_up_the_writes(void **state)
         const char *text; /* the beginning of the error, or else of the warning */
     } cases[] = {
         {"EDM", {FINE, FINE, FINE}, ALL_THREE, OCF_ACQUIRE_ACCEPTED, 0, ""},
-        {"O", {{0}}, "", OCF_ACQUIRE_NOTHING, 0, ""},
+        {"O", {{}}, "", OCF_ACQUIRE_NOTHING, 0, ""},
         {"EEE",
          {FINE, DENIED, FINE},
          ALL_THREE,
@@ -327,7 +318,7 @@ link_take_sums_up_the_writes(void **state)
         enum ocf_acquired result = OCF_ACQUIRE_NOTHING;
         struct fake_instance_stderr caught;
         size_t before = f->n_requests;
-        struct err e = {0};
+        struct err e = {};
         FAKE_INSTANCE ctx;
 
         begin(f, &ctx, cases[i].links, cases[i].answers);
@@ -346,12 +337,12 @@ static void
 link_take_without_rewrite_leaves_right_links_alone(void **state)
 {
     struct fake *f = *state;
-    struct err e = {0};
+    struct err e = {};
     FAKE_INSTANCE all_right;
     FAKE_INSTANCE evicts;
     FAKE_INSTANCE ctx;
 
-    begin(f, &all_right, "RR", NULL);
+    begin(f, &all_right, "RR", nullptr);
     assert_int_equal(link_take(&all_right, false, &e), OCF_ACQUIRE_NOTHING);
     assert_int_equal(f->n_gets, 0);
     begin(f, &ctx, "RDO", (const struct fake_rule[3]){FINE});
@@ -373,11 +364,11 @@ link_take_ended_by_a_signal_says_so(void **state)
     rules[0].times = rules[1].times = FAKE_ALWAYS;
     fake_script(f, rules, ARRAY_LEN(rules));
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct err e = {0};
+        struct err e = {};
         FAKE_INSTANCE ctx;
 
         f->cancel_sleep = f->n_sleeps + 1;
-        begin(f, &ctx, cases[i], NULL);
+        begin(f, &ctx, cases[i], nullptr);
         assert_int_equal(link_take(&ctx, true, &e), OCF_ACQUIRE_FAILED);
         assert_int_equal(e.code, -ERR_CANCELLED);
     }
@@ -393,7 +384,7 @@ link_release_concerns_only_links_that_lead_here(void **state)
         int code;
     } cases[] = {
         {"RDE", {FINE, FINE}, "Release a, Release b", 0},
-        {"EMV", {{0}}, "", 0},
+        {"EMV", {{}}, "", 0},
         {"R", {GONE}, "Release a", 0},
         {"RR", {FINE, DENIED}, "Release a, Release b", -ERR_DENIED},
         {"R", {REFUSES(400, "InvalidParameterValue")}, "Release a", -ERR_REJECTED},
@@ -403,7 +394,7 @@ link_release_concerns_only_links_that_lead_here(void **state)
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         size_t before = f->n_requests;
-        struct err e = {0};
+        struct err e = {};
         FAKE_INSTANCE ctx;
 
         begin(f, &ctx, cases[i].links, cases[i].answers);
@@ -443,16 +434,14 @@ link_try_prints_each_result_once(void **state)
         link_try(&ctx, cases[i].change);
         fake_instance_stderr_end(&caught, told, sizeof(told));
         assert_string_equal(told, cases[i].findings);
-        assert_int_equal(fake_instance_exit_code(&ctx), strstr(told, "ERROR") == NULL ? 0 : 4);
+        assert_int_equal(fake_instance_exit_code(&ctx), strstr(told, "ERROR") == nullptr ? 0 : 4);
     }
     assert_int_equal(fake_count(f, "DryRun=true"), f->n_requests);
 }
 
 static int
-read_without_memory(struct ocf_ctx *ctx, struct err *e)
+read_without_memory(struct ocf_ctx *, struct err *)
 {
-    (void)ctx;
-    (void)e;
     no_memory();
 }
 
@@ -478,9 +467,8 @@ probe_without_memory(enum ocf_state local)
 }
 
 static void
-link_probe_without_memory_believes_the_node(void **state)
+link_probe_without_memory_believes_the_node(void **)
 {
-    (void)state;
     assert_int_equal(probe_without_memory(OCF_ACTIVE), 0);
     assert_int_equal(probe_without_memory(OCF_INACTIVE), 7);
 }
@@ -500,5 +488,5 @@ main(void)
         FAKE_TEST(link_try_prints_each_result_once),
     };
 
-    return cmocka_run_group_tests_name("link", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("link", tests, nullptr, nullptr);
 }

@@ -42,22 +42,22 @@ static const struct param rows[] = {
      .offset = offsetof(struct params, text),
      .shortdesc = {"Text", "t"},
      .longdesc = {"", ""}},
-    {0},
+    {},
 };
 
 static const struct param more[] = {
     {.name = "more", .type = PARAM_URL, .shortdesc = {"More", "m"}, .longdesc = {"More.", "m"}},
-    {0},
+    {},
 };
 
-static const struct param_table tables[] = {{rows, 0}, {more, 0}, {aws_params_rows, 0}, {0}};
+static const struct param_table tables[] = {{rows, 0}, {more, 0}, {aws_params_rows, 0}, {}};
 
 static const struct metadata_action actions[] = {
     {.name = "start", .timeout_s = 180},
     {.name = "monitor", .timeout_s = 40, .interval_s = 60, .depth = 10},
     {.name = "monitor", .timeout_s = 30, .interval_s = 10},
     {.name = "meta-data", .timeout_s = 5},
-    {0},
+    {},
 };
 
 static const struct metadata_agent agent = {.name = "test-agent",
@@ -70,11 +70,11 @@ static const struct metadata_agent agent = {.name = "test-agent",
 static xmlDocPtr
 parse_metadata(struct buf *text)
 {
-    xmlDocPtr doc = NULL;
+    xmlDocPtr doc = nullptr;
 
     assert_int_equal(metadata_xml(&agent, text), 0);
-    doc =
-        xmlReadMemory(text->data, (int)text->len, NULL, NULL, XML_PARSE_NONET | XML_PARSE_PEDANTIC);
+    doc = xmlReadMemory(text->data, (int)text->len, nullptr, nullptr,
+                        XML_PARSE_NONET | XML_PARSE_PEDANTIC);
     assert_non_null(doc);
     return doc;
 }
@@ -94,7 +94,7 @@ assert_xpath(xmlDocPtr doc, const char *question, const char *answer)
 }
 
 static void
-metadata_xml_well_formed_with_every_attribute(void **state)
+metadata_xml_well_formed_with_every_attribute(void **)
 {
     static const struct {
         const char *question;
@@ -140,7 +140,6 @@ metadata_xml_well_formed_with_every_attribute(void **state)
     OCF_BUF struct buf text = BUF_INIT(1024 * 1024);
     xmlDocPtr doc = parse_metadata(&text);
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         assert_xpath(doc, cases[i].question, cases[i].answer);
     }
@@ -149,12 +148,11 @@ metadata_xml_well_formed_with_every_attribute(void **state)
 
 /* Pacemaker logs a failed assertion for each declaration in it. */
 static void
-metadata_xml_doctype_has_no_declarations(void **state)
+metadata_xml_doctype_has_no_declarations(void **)
 {
     OCF_BUF struct buf text = BUF_INIT(1024 * 1024);
     xmlDocPtr doc = parse_metadata(&text);
 
-    (void)state;
     assert_non_null(doc->intSubset);
     assert_string_equal((const char *)doc->intSubset->SystemID, "ra-api-1.dtd");
     assert_null(doc->intSubset->children);
@@ -162,12 +160,11 @@ metadata_xml_doctype_has_no_declarations(void **state)
 }
 
 static void
-meta_xml_every_parameter_has_both_languages(void **state)
+meta_xml_every_parameter_has_both_languages(void **)
 {
     OCF_BUF struct buf text = BUF_INIT(1024 * 1024);
     xmlDocPtr doc = parse_metadata(&text);
 
-    (void)state;
     assert_xpath(doc,
                  "count(//parameter[count(longdesc[@lang='en'])=1 and "
                  "count(longdesc[@lang='ja'])=1 and count(shortdesc[@lang='en'])=1 and "
@@ -178,7 +175,7 @@ meta_xml_every_parameter_has_both_languages(void **state)
 
 /* A parameter without texts must not make meta-data fail. */
 static void
-metadata_xml_of_a_row_without_texts_lacks_them_alone(void **state)
+metadata_xml_of_a_row_without_texts_lacks_them_alone(void **)
 {
     static const struct param unfinished[] = {
         {.name = "english",
@@ -186,9 +183,9 @@ metadata_xml_of_a_row_without_texts_lacks_them_alone(void **state)
          .longdesc = {.en = "E."},
          .default_text = "1"},
         {.name = "none", .default_text = "1"},
-        {0},
+        {},
     };
-    static const struct param_table unfinished_tables[] = {{unfinished, 0}, {0}};
+    static const struct param_table unfinished_tables[] = {{unfinished, 0}, {}};
     const struct metadata_agent draft = {.name = "draft",
                                          .shortdesc = "D",
                                          .longdesc = "D",
@@ -196,11 +193,10 @@ metadata_xml_of_a_row_without_texts_lacks_them_alone(void **state)
                                          .actions = actions};
     OCF_BUF struct buf text = BUF_INIT(65536);
     OCF_BUF struct buf usage = BUF_INIT(65536);
-    xmlDocPtr doc = NULL;
+    xmlDocPtr doc = nullptr;
 
-    (void)state;
     assert_int_equal(metadata_xml(&draft, &text), 0);
-    doc = xmlReadMemory(text.data, (int)text.len, NULL, NULL, XML_PARSE_NONET);
+    doc = xmlReadMemory(text.data, (int)text.len, nullptr, nullptr, XML_PARSE_NONET);
     assert_non_null(doc);
     assert_xpath(doc, "string(//parameter[@name='english']/longdesc)", "E. Default: 1.");
     assert_xpath(doc, "count(//parameter/*[@lang='ja'])", "0");
@@ -211,21 +207,19 @@ metadata_xml_of_a_row_without_texts_lacks_them_alone(void **state)
 }
 
 static void
-metadata_xml_too_small_buffer_is_told(void **state)
+metadata_xml_too_small_buffer_is_told(void **)
 {
     OCF_BUF struct buf small = BUF_INIT(1000);
 
-    (void)state;
     assert_int_equal(metadata_xml(&agent, &small), -ERR_TOO_BIG);
 }
 
 static void
-metadata_usage_names_each_action_once_and_every_parameter(void **state)
+metadata_usage_names_each_action_once_and_every_parameter(void **)
 {
     OCF_BUF struct buf text = BUF_INIT(65536);
     OCF_BUF struct buf small = BUF_INIT(20);
 
-    (void)state;
     assert_int_equal(metadata_usage(&agent, &text), 0);
     assert_non_null(strstr(text.data, "usage: test-agent ACTION\n"));
     assert_non_null(strstr(text.data, "Actions: start monitor meta-data\n"));
@@ -236,9 +230,8 @@ metadata_usage_names_each_action_once_and_every_parameter(void **state)
 }
 
 static void
-metadata_action_least_depth_wins(void **state)
+metadata_action_least_depth_wins(void **)
 {
-    (void)state;
     assert_ptr_equal(metadata_action(&agent, "monitor"), &actions[1]);
     assert_ptr_equal(metadata_action(&agent, "start"), &actions[0]);
     assert_null(metadata_action(&agent, "promote"));
@@ -259,5 +252,5 @@ main(void)
         cmocka_unit_test(metadata_action_least_depth_wins),
     };
 
-    return cmocka_run_group_tests_name("metadata", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("metadata", tests, nullptr, nullptr);
 }

@@ -22,9 +22,7 @@ struct params {
 };
 
 #define ROW(name_, type_, member, ...)                                                             \
-    {                                                                                              \
-        .name = (name_), .type = (type_), .offset = offsetof(struct params, member), __VA_ARGS__   \
-    }
+    {.name = (name_), .type = (type_), .offset = offsetof(struct params, member), __VA_ARGS__}
 
 enum {
     STRING,
@@ -64,10 +62,10 @@ static const struct param rows[] = {
     [REGIONS] = ROW("regions", PARAM_REGIONS, regions, .flags = 0),
     [ROLES] = ROW("role_arn", PARAM_ROLES, roles, .flags = 0),
     [CHOICE] = ROW("on_unknown", PARAM_CHOICE, choice, .allowed = "degraded|ok|fail"),
-    {0},
+    {},
 };
 
-static const struct param_table tables[] = {{rows, 0}, {0}};
+static const struct param_table tables[] = {{rows, 0}, {}};
 
 static int
 set(int row, const char *value, struct params *p, struct err *e)
@@ -85,7 +83,7 @@ set(int row, const char *value, struct params *p, struct err *e)
 #define TIME     "a duration from 100ms to 60s, like 5s or 500ms"
 
 static void
-param_set_bad_values_exact_message(void **state)
+param_set_bad_values_exact_message(void **)
 {
     static const struct {
         int row;
@@ -93,101 +91,100 @@ param_set_bad_values_exact_message(void **state)
         const char *shown; /* NULL: the value */
         const char *allowed;
     } cases[] = {
-        {STRING, "123456789", NULL, "a text of at most 8 characters"},
+        {STRING, "123456789", nullptr, "a text of at most 8 characters"},
         {STRING, "a\nb", "a b", "a text without control characters"},
         {STRING, "a\x7f", "a ", "a text without control characters"},
-        {NAME, "", NULL, "a non-empty text"},
-        {URL, "ec2.example.com", NULL, BASE_URL},
-        {URL, "ftp://host", NULL, BASE_URL},
-        {URL, "https://", NULL, BASE_URL},
-        {URL, "https://host/?x", NULL, BASE_URL},
-        {URL, "https://host/#x", NULL, BASE_URL},
+        {NAME, "", nullptr, "a non-empty text"},
+        {URL, "ec2.example.com", nullptr, BASE_URL},
+        {URL, "ftp://host", nullptr, BASE_URL},
+        {URL, "https://", nullptr, BASE_URL},
+        {URL, "https://host/?x", nullptr, BASE_URL},
+        {URL, "https://host/#x", nullptr, BASE_URL},
         {URL, "https://user@host", "...@host", BASE_URL},
         {URL, "http://user:secret@proxy:3128", "...@proxy:3128", BASE_URL},
         {URL, "user:se@cret@proxy", "...@proxy", BASE_URL},
-        {URL, "https://ho st", NULL, BASE_URL},
-        {URL, "HTTPS//host", NULL, BASE_URL},
-        {BOOLEAN, "maybe", NULL, "true or false"},
-        {BOOLEAN, "", NULL, "true or false"},
-        {BOOLEAN, "2", NULL, "true or false"},
-        {BOOLEAN, "true ", NULL, "true or false"},
-        {DURATION, "-1", NULL, TIME},
-        {DURATION, "", NULL, TIME},
-        {DURATION, "5x", NULL, TIME},
-        {DURATION, "5 s s", NULL, TIME},
-        {DURATION, " 5", NULL, TIME},
-        {DURATION, "1.5s", NULL, TIME},
-        {DURATION, "99ms", NULL, TIME},
-        {DURATION, "0", NULL, TIME},
-        {DURATION, "61s", NULL, TIME},
-        {DURATION, "60001ms", NULL, TIME},
-        {DURATION, "18446744073709551616", NULL, TIME},
-        {DURATION, "s", NULL, TIME},
-        {PORT, "0", NULL, "a port number from 1 to 65535"},
-        {PORT, "65536", NULL, "a port number from 1 to 65535"},
-        {PORT, "80 ", NULL, "a port number from 1 to 65535"},
-        {PORT, "-80", NULL, "a port number from 1 to 65535"},
-        {PORT, "0x50", NULL, "a port number from 1 to 65535"},
-        {PORT, "http", NULL, "a port number from 1 to 65535"},
-        {PORT, "99999999999999999999", NULL, "a port number from 1 to 65535"},
-        {ADDRESS, "", NULL, "one IPv4 or IPv6 address like 10.1.0.10"},
-        {ADDRESS, "10.1.0.10/24", NULL, HOST},
-        {ADDRESS, "10.1.0.10/128", NULL, HOST},
-        {ADDRESSES, "10.1.0.0/24", NULL, HOST},
-        {ADDRESSES, "2001:db8::/32", NULL, HOST},
-        {ADDRESSES, "10.1.0.10/", NULL, HOST},
-        {ADDRESSES, "10.1.0.10 10.1.0.10/32", NULL, "a list with each item only once"},
+        {URL, "https://ho st", nullptr, BASE_URL},
+        {URL, "HTTPS//host", nullptr, BASE_URL},
+        {BOOLEAN, "maybe", nullptr, "true or false"},
+        {BOOLEAN, "", nullptr, "true or false"},
+        {BOOLEAN, "2", nullptr, "true or false"},
+        {BOOLEAN, "true ", nullptr, "true or false"},
+        {DURATION, "-1", nullptr, TIME},
+        {DURATION, "", nullptr, TIME},
+        {DURATION, "5x", nullptr, TIME},
+        {DURATION, "5 s s", nullptr, TIME},
+        {DURATION, " 5", nullptr, TIME},
+        {DURATION, "1.5s", nullptr, TIME},
+        {DURATION, "99ms", nullptr, TIME},
+        {DURATION, "0", nullptr, TIME},
+        {DURATION, "61s", nullptr, TIME},
+        {DURATION, "60001ms", nullptr, TIME},
+        {DURATION, "18446744073709551616", nullptr, TIME},
+        {DURATION, "s", nullptr, TIME},
+        {PORT, "0", nullptr, "a port number from 1 to 65535"},
+        {PORT, "65536", nullptr, "a port number from 1 to 65535"},
+        {PORT, "80 ", nullptr, "a port number from 1 to 65535"},
+        {PORT, "-80", nullptr, "a port number from 1 to 65535"},
+        {PORT, "0x50", nullptr, "a port number from 1 to 65535"},
+        {PORT, "http", nullptr, "a port number from 1 to 65535"},
+        {PORT, "99999999999999999999", nullptr, "a port number from 1 to 65535"},
+        {ADDRESS, "", nullptr, "one IPv4 or IPv6 address like 10.1.0.10"},
+        {ADDRESS, "10.1.0.10/24", nullptr, HOST},
+        {ADDRESS, "10.1.0.10/128", nullptr, HOST},
+        {ADDRESSES, "10.1.0.0/24", nullptr, HOST},
+        {ADDRESSES, "2001:db8::/32", nullptr, HOST},
+        {ADDRESSES, "10.1.0.10/", nullptr, HOST},
+        {ADDRESSES, "10.1.0.10 10.1.0.10/32", nullptr, "a list with each item only once"},
         {IDS, "rtb-0123456789abcdef0,rtb-0123456789abcdef1,rtb-x", "rtb-x", ID},
-        {IDS, "arn:aws:ec2:us-east-1:1:vpc/vpc-01234567", NULL, ID},
-        {IDS, "arn:aws:s3:::bucket/rtb-01234567", NULL, ID},
-        {ADDRESS, "10.1.0.10 10.1.0.11", NULL, "one IPv4 or IPv6 address like 10.1.0.10"},
-        {ADDRESS4, "2001:db8::1", NULL, "one IPv4 address like 10.1.0.10"},
-        {ID_ONE, "", NULL, "one id like eipalloc-0123456789abcdef0"},
-        {ID_ONE, "eipassoc-0123456789abcdef0", NULL, "one id like eipalloc-0123456789abcdef0"},
-        {ID_ONE, "eipalloc-01234567,", NULL, "one id like eipalloc-0123456789abcdef0"},
-        {ID_ONE, "eipalloc-0123456789abcdef00123456789abcdef0", NULL,
+        {IDS, "arn:aws:ec2:us-east-1:1:vpc/vpc-01234567", nullptr, ID},
+        {IDS, "arn:aws:s3:::bucket/rtb-01234567", nullptr, ID},
+        {ADDRESS, "10.1.0.10 10.1.0.11", nullptr, "one IPv4 or IPv6 address like 10.1.0.10"},
+        {ADDRESS4, "2001:db8::1", nullptr, "one IPv4 address like 10.1.0.10"},
+        {ID_ONE, "", nullptr, "one id like eipalloc-0123456789abcdef0"},
+        {ID_ONE, "eipassoc-0123456789abcdef0", nullptr, "one id like eipalloc-0123456789abcdef0"},
+        {ID_ONE, "eipalloc-01234567,", nullptr, "one id like eipalloc-0123456789abcdef0"},
+        {ID_ONE, "eipalloc-0123456789abcdef00123456789abcdef0", nullptr,
          "one id like eipalloc-0123456789abcdef0"},
-        {ADDRESSES, "", NULL, ADDR},
-        {ADDRESSES, " , ", NULL, ADDR},
-        {ADDRESSES, "10.1.0", NULL, ADDR},
-        {ADDRESSES, "10.1.0.10/24", NULL, HOST},
-        {ADDRESSES, "10.1.0.256", NULL, ADDR},
-        {ADDRESSES, "10.1.0.010", NULL, ADDR},
-        {ADDRESSES, "10.1.0.10;10.1.0.11", NULL, ADDR},
-        {ADDRESSES, "10.1.0.10 10.1.0.x", NULL, ADDR},
-        {ADDRESSES, "fe80::1%eth0", NULL, ADDR},
+        {ADDRESSES, "", nullptr, ADDR},
+        {ADDRESSES, " , ", nullptr, ADDR},
+        {ADDRESSES, "10.1.0", nullptr, ADDR},
+        {ADDRESSES, "10.1.0.10/24", nullptr, HOST},
+        {ADDRESSES, "10.1.0.256", nullptr, ADDR},
+        {ADDRESSES, "10.1.0.010", nullptr, ADDR},
+        {ADDRESSES, "10.1.0.10;10.1.0.11", nullptr, ADDR},
+        {ADDRESSES, "10.1.0.10 10.1.0.x", nullptr, ADDR},
+        {ADDRESSES, "fe80::1%eth0", nullptr, ADDR},
         {ADDRESSES, LONG_64, "xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx", ADDR},
-        {ADDRESSES, "10.1.0.10 10.1.0.10", NULL, "a list with each item only once"},
-        {ADDRESSES, "2001:db8::1 2001:DB8:0::1", NULL, "a list with each item only once"},
-        {CIDRS, "192.168.0.0", NULL, CIDR},
-        {CIDRS, "192.168.0.1/24", NULL, CIDR},
-        {CIDRS, "192.168.0.0/33", NULL, CIDR},
-        {CIDRS, "192.168.0.0/24 192.168.0.0/24", NULL, "a list with each item only once"},
-        {IDS, "rtb-xyz", NULL, ID},
-        {IDS, "rtb-0123456789abcdef", NULL, ID},   /* 16 digits */
-        {IDS, "rtb-0123456789abcdef01", NULL, ID}, /* 18 digits */
-        {IDS, "eni-0123456789abcdef0", NULL, ID},
-        {IDS, "rtb-0123456789ABCDEF0", NULL, ID},
-        {IDS, "rtb", NULL, ID},
+        {ADDRESSES, "10.1.0.10 10.1.0.10", nullptr, "a list with each item only once"},
+        {ADDRESSES, "2001:db8::1 2001:DB8:0::1", nullptr, "a list with each item only once"},
+        {CIDRS, "192.168.0.0", nullptr, CIDR},
+        {CIDRS, "192.168.0.1/24", nullptr, CIDR},
+        {CIDRS, "192.168.0.0/33", nullptr, CIDR},
+        {CIDRS, "192.168.0.0/24 192.168.0.0/24", nullptr, "a list with each item only once"},
+        {IDS, "rtb-xyz", nullptr, ID},
+        {IDS, "rtb-0123456789abcdef", nullptr, ID},   /* 16 digits */
+        {IDS, "rtb-0123456789abcdef01", nullptr, ID}, /* 18 digits */
+        {IDS, "eni-0123456789abcdef0", nullptr, ID},
+        {IDS, "rtb-0123456789ABCDEF0", nullptr, ID},
+        {IDS, "rtb", nullptr, ID},
         {IDS, LONG_64, "xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx", ID},
-        {IDS, "rtb-01234567 rtb-01234567", NULL, "a list with each item only once"},
-        {CHOICE, "maybe", NULL, "degraded, ok or fail"},
-        {CHOICE, "", NULL, "degraded, ok or fail"},
-        {CHOICE, "degrade", NULL, "degraded, ok or fail"},
-        {CHOICE, "degraded|ok", NULL, "degraded, ok or fail"},
-        {CHOICE, "okay", NULL, "degraded, ok or fail"},
+        {IDS, "rtb-01234567 rtb-01234567", nullptr, "a list with each item only once"},
+        {CHOICE, "maybe", nullptr, "degraded, ok or fail"},
+        {CHOICE, "", nullptr, "degraded, ok or fail"},
+        {CHOICE, "degrade", nullptr, "degraded, ok or fail"},
+        {CHOICE, "degraded|ok", nullptr, "degraded, ok or fail"},
+        {CHOICE, "okay", nullptr, "degraded, ok or fail"},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         const struct params untouched = {.choice = -1};
         struct params p;
-        struct err e = {0};
+        struct err e = {};
         char expected[ERR_TEXT_MAX];
 
-        (void)snprintf(expected, sizeof(expected), "%s=\"%s\": allowed is %s",
-                       rows[cases[i].row].name,
-                       cases[i].shown == NULL ? cases[i].value : cases[i].shown, cases[i].allowed);
+        (void)snprintf(
+            expected, sizeof(expected), "%s=\"%s\": allowed is %s", rows[cases[i].row].name,
+            cases[i].shown == nullptr ? cases[i].value : cases[i].shown, cases[i].allowed);
         assert_int_equal(set(cases[i].row, cases[i].value, &p, &e), -ERR_PARAM);
         assert_string_equal(e.text, expected);
         assert_int_equal(e.code, -ERR_PARAM);
@@ -198,12 +195,11 @@ param_set_bad_values_exact_message(void **state)
 }
 
 static void
-param_set_shows_whole_characters(void **state)
+param_set_shows_whole_characters(void **)
 {
     struct params p;
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     assert_int_equal(set(ADDRESSES, "10.1\u30020.10", &p, &e), -ERR_PARAM);
     assert_non_null(strstr(e.text, "=\"10.1<U+3002>0.10\": allowed is "));
     /* At most 60 characters are shown, and no escape sequence is cut. */
@@ -214,7 +210,7 @@ param_set_shows_whole_characters(void **state)
 }
 
 static void
-param_set_booleans(void **state)
+param_set_booleans(void **)
 {
     static const struct {
         const char *value;
@@ -223,17 +219,16 @@ param_set_booleans(void **state)
                  {"TRUE", true}, {"Yes", true}, {"false", false}, {"no", false}, {"off", false},
                  {"n", false},   {"0", false},  {"FALSE", false}};
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct params p = {.boolean = !cases[i].expected};
 
-        assert_int_equal(param_set(&rows[BOOLEAN], cases[i].value, &p, NULL), 0);
+        assert_int_equal(param_set(&rows[BOOLEAN], cases[i].value, &p, nullptr), 0);
         assert_int_equal(p.boolean, cases[i].expected);
     }
 }
 
 static void
-parse_duration_units_in_ms(void **state)
+parse_duration_units_in_ms(void **)
 {
     static const struct {
         const char *text;
@@ -249,7 +244,6 @@ parse_duration_units_in_ms(void **state)
         {"007", 7000},      {"18446744073709551ms", 18446744073709551},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         uint64_t ms = 1;
 
@@ -259,7 +253,7 @@ parse_duration_units_in_ms(void **state)
 }
 
 static void
-parse_duration_overflow_refused_untouched(void **state)
+parse_duration_overflow_refused_untouched(void **)
 {
     static const char *const texts[] = {"18446744073709551615",
                                         "18446744073709551615h",
@@ -272,7 +266,6 @@ parse_duration_overflow_refused_untouched(void **state)
                                         "1 ",
                                         "1s1s"};
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(texts); i++) {
         uint64_t ms = 42;
 
@@ -282,53 +275,51 @@ parse_duration_overflow_refused_untouched(void **state)
 }
 
 static void
-param_set_good_values_fill_the_struct(void **state)
+param_set_good_values_fill_the_struct(void **)
 {
     struct params p;
     char text[ADDR_TEXT_MAX];
 
-    (void)state;
-    assert_int_equal(set(STRING, "12345678", &p, NULL), 0);
+    assert_int_equal(set(STRING, "12345678", &p, nullptr), 0);
     assert_string_equal(p.string, "12345678");
-    assert_int_equal(set(STRING, "\xe6\x9d\xb1", &p, NULL), 0);
-    assert_int_equal(set(URL, "https://{service}.example.com:8443/{region}", &p, NULL), 0);
-    assert_int_equal(set(URL, "http://[fd00:ec2::254]", &p, NULL), 0);
-    assert_int_equal(set(DURATION, "100ms", &p, NULL), 0);
+    assert_int_equal(set(STRING, "\xe6\x9d\xb1", &p, nullptr), 0);
+    assert_int_equal(set(URL, "https://{service}.example.com:8443/{region}", &p, nullptr), 0);
+    assert_int_equal(set(URL, "http://[fd00:ec2::254]", &p, nullptr), 0);
+    assert_int_equal(set(DURATION, "100ms", &p, nullptr), 0);
     assert_int_equal(p.duration, 100);
-    assert_int_equal(set(DURATION, "1min", &p, NULL), 0);
+    assert_int_equal(set(DURATION, "1min", &p, nullptr), 0);
     assert_int_equal(p.duration, 60000);
-    assert_int_equal(set(PORT, "65535", &p, NULL), 0);
+    assert_int_equal(set(PORT, "65535", &p, nullptr), 0);
     assert_int_equal(p.port, 65535);
-    assert_int_equal(set(CHOICE, "fail", &p, NULL), 0);
+    assert_int_equal(set(CHOICE, "fail", &p, nullptr), 0);
     assert_int_equal(p.choice, ON_UNKNOWN_FAIL);
-    assert_int_equal(set(CHOICE, "degraded", &p, NULL), 0);
+    assert_int_equal(set(CHOICE, "degraded", &p, nullptr), 0);
     assert_int_equal(p.choice, ON_UNKNOWN_DEGRADED);
-    assert_int_equal(set(ADDRESSES, "10.1.0.10,10.1.0.1\t2001:db8::1\n", &p, NULL), 0);
+    assert_int_equal(set(ADDRESSES, "10.1.0.10,10.1.0.1\t2001:db8::1\n", &p, nullptr), 0);
     assert_int_equal(p.addresses.n, 3);
     assert_string_equal(addr_cidr_text(&p.addresses.items[2], text), "2001:db8::1/128");
-    assert_int_equal(set(OPTIONAL, "", &p, NULL), 0);
+    assert_int_equal(set(OPTIONAL, "", &p, nullptr), 0);
     assert_int_equal(p.optional.n, 0);
-    assert_int_equal(set(CIDRS, "192.168.0.0/24 192.168.0.0/25 0.0.0.0/0", &p, NULL), 0);
+    assert_int_equal(set(CIDRS, "192.168.0.0/24 192.168.0.0/25 0.0.0.0/0", &p, nullptr), 0);
     assert_int_equal(p.cidrs.n, 3);
-    assert_int_equal(set(IDS, "rtb-01234567, rtb-0123456789abcdef0", &p, NULL), 0);
+    assert_int_equal(set(IDS, "rtb-01234567, rtb-0123456789abcdef0", &p, nullptr), 0);
     assert_int_equal(p.ids.n, 2);
     assert_string_equal(p.ids.items[1], "rtb-0123456789abcdef0");
-    assert_int_equal(set(IDS, "", &p, NULL), 0);
+    assert_int_equal(set(IDS, "", &p, nullptr), 0);
     assert_int_equal(p.ids.n, 0);
-    assert_int_equal(set(REGIONS, "ap-northeast-1,us-gov-west-1 eusc-de-east-1", &p, NULL), 0);
+    assert_int_equal(set(REGIONS, "ap-northeast-1,us-gov-west-1 eusc-de-east-1", &p, nullptr), 0);
     assert_int_equal(p.regions.n, 3);
     assert_string_equal(p.regions.items[1], "us-gov-west-1");
 }
 
 static void
-param_set_lists_at_and_over_their_limit(void **state)
+param_set_lists_at_and_over_their_limit(void **)
 {
     OCF_BUF struct buf addresses = BUF_INIT(65536);
     OCF_BUF struct buf ids = BUF_INIT(65536);
     struct params p;
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     for (int i = 0; i < PARAM_LIST_MAX; i++) {
         assert_int_equal(buf_addf(&addresses, "10.1.0.%d ", i), 0);
     }
@@ -348,7 +339,7 @@ param_set_lists_at_and_over_their_limit(void **state)
 }
 
 static void
-param_set_bad_regions_exact_message(void **state)
+param_set_bad_regions_exact_message(void **)
 {
     static const char *const bad[] = {
         "tokyo",
@@ -365,9 +356,8 @@ param_set_bad_regions_exact_message(void **state)
     };
     char text[ERR_TEXT_MAX];
     struct params p;
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(bad); i++) {
         (void)snprintf(text, sizeof(text),
                        "regions=\"%s\": allowed is region names like ap-northeast-1", bad[i]);
@@ -382,16 +372,16 @@ param_set_bad_regions_exact_message(void **state)
 #define ROLE(name) "arn:aws:iam::123456789012:role/" name
 
 static void
-param_set_roles_of_regions(void **state)
+param_set_roles_of_regions(void **)
 {
     static const struct {
         const char *value;
         const char *tokyo;
         const char *osaka;
     } cases[] = {
-        {"", NULL, NULL},
+        {"", nullptr, nullptr},
         {ROLE("all"), ROLE("all"), ROLE("all")},
-        {"ap-northeast-1=" ROLE("a"), ROLE("a"), NULL},
+        {"ap-northeast-1=" ROLE("a"), ROLE("a"), nullptr},
         {"ap-northeast-1=" ROLE("a") ", ap-northeast-3=" ROLE("b"), ROLE("a"), ROLE("b")},
         {"ap-northeast-1=" ROLE("a") "\n" ROLE("c"), ROLE("a"), ROLE("c")},
         {ROLE("c") ",ap-northeast-3=" ROLE("b"), ROLE("c"), ROLE("b")},
@@ -401,19 +391,18 @@ param_set_roles_of_regions(void **state)
          "arn:aws-us-gov:iam::123456789012:role/p/q/a=b+@._-c"},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         const char *const expected[] = {cases[i].tokyo, cases[i].osaka};
         static const char *const regions[] = {"ap-northeast-1", "ap-northeast-3"};
         struct params p;
 
         print_message("  %s\n", cases[i].value);
-        assert_int_equal(set(ROLES, cases[i].value, &p, NULL), 0);
+        assert_int_equal(set(ROLES, cases[i].value, &p, nullptr), 0);
         for (size_t k = 0; k < 2; k++) {
             const char *found = aws_role_of(&p.roles, regions[k]);
 
-            assert_int_equal(found == NULL, expected[k] == NULL);
-            assert_true(found == NULL || strcmp(found, expected[k]) == 0);
+            assert_int_equal(found == nullptr, expected[k] == nullptr);
+            assert_true(found == nullptr || strcmp(found, expected[k]) == 0);
         }
     }
 }
@@ -422,7 +411,7 @@ param_set_roles_of_regions(void **state)
 
 /* The message shows only the invalid item of the list. */
 static void
-param_set_bad_roles_exact_message(void **state)
+param_set_bad_roles_exact_message(void **)
 {
     static const struct {
         const char *value;
@@ -449,10 +438,9 @@ param_set_bad_roles_exact_message(void **state)
         {ROLE("a") " " ROLE("b"), ROLE("b"), "only one ARN without a region"},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         char text[ERR_TEXT_MAX];
-        struct err e = {0};
+        struct err e = {};
         struct params p;
 
         (void)snprintf(text, sizeof(text), "role_arn=\"%s\": allowed is %s", cases[i].shown,
@@ -464,38 +452,36 @@ param_set_bad_roles_exact_message(void **state)
 }
 
 static void
-param_set_roles_bounded_in_number_and_length(void **state)
+param_set_roles_bounded_in_number_and_length(void **)
 {
     char list[AWS_ROLES_MAX * 80 + 80] = "";
     char arn[AWS_ARN_MAX + 64];
     size_t len = 0;
     struct params p;
 
-    (void)state;
     for (unsigned i = 0; i < AWS_ROLES_MAX; i++) {
         len +=
             (size_t)snprintf(list + len, sizeof(list) - len, "us-east-%u=" ROLE("r%u") " ", i, i);
     }
-    assert_int_equal(set(ROLES, list, &p, NULL), 0);
+    assert_int_equal(set(ROLES, list, &p, nullptr), 0);
     assert_int_equal(p.roles.n, AWS_ROLES_MAX);
     assert_string_equal(aws_role_of(&p.roles, "us-east-39"), ROLE("r39"));
     (void)snprintf(list + len, sizeof(list) - len, ROLE("one-more"));
-    assert_int_equal(set(ROLES, list, &p, NULL), -ERR_PARAM);
+    assert_int_equal(set(ROLES, list, &p, nullptr), -ERR_PARAM);
     for (size_t size = AWS_ARN_MAX; size <= sizeof(arn); size += 32) {
         memset(arn, 'x', sizeof(arn));
         memcpy(arn, ROLE(""), strlen(ROLE("")));
         arn[size - 1] = '\0';
-        assert_int_equal(set(ROLES, arn, &p, NULL), size == AWS_ARN_MAX ? 0 : -ERR_PARAM);
+        assert_int_equal(set(ROLES, arn, &p, nullptr), size == AWS_ARN_MAX ? 0 : -ERR_PARAM);
     }
 }
 
 static void
-param_load_defaults_and_environment(void **state)
+param_load_defaults_and_environment(void **)
 {
-    struct params p = {.string = NULL};
-    struct err e = {0};
+    struct params p = {.string = nullptr};
+    struct err e = {};
 
-    (void)state;
     fake_env("OCF_RESKEY_ip", "10.1.0.10");
     fake_env("OCF_RESKEY_name", "n");
     fake_env("OCF_RESKEY_port", ""); /* an empty value counts as not set */
@@ -512,7 +498,7 @@ param_load_defaults_and_environment(void **state)
 
 /* Values with characters from web pages, mails and Japanese input methods. */
 static void
-param_tidy_environment_takes_what_was_meant(void **state)
+param_tidy_environment_takes_what_was_meant(void **)
 {
     static const struct {
         const char *name;
@@ -533,7 +519,6 @@ param_tidy_environment_takes_what_was_meant(void **state)
         {"name", "\u3000\uff44\uff42 x ", "\uff44\uff42 x"},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         char name[32];
 
@@ -548,12 +533,11 @@ param_tidy_environment_takes_what_was_meant(void **state)
 }
 
 static void
-param_tidy_environment_converts_names_of_regions_and_interfaces(void **state)
+param_tidy_environment_converts_names_of_regions_and_interfaces(void **)
 {
     static const struct param_table shared[] = {
-        {aws_params_rows, 0}, {aws_params_interface_rows, 0}, {0}};
+        {aws_params_rows, 0}, {aws_params_interface_rows, 0}, {}};
 
-    (void)state;
     assert_int_equal(setenv(PARAM_PREFIX "region", "\uff41\uff50\uff0dnortheast\uff0d\uff11", 1),
                      0);
     assert_int_equal(setenv(PARAM_PREFIX "interface", "\u3000\uff45\uff54\uff48\uff11\u00a0", 1),
@@ -569,12 +553,11 @@ param_tidy_environment_converts_names_of_regions_and_interfaces(void **state)
 }
 
 static void
-param_load_required_missing_or_empty_refused(void **state)
+param_load_required_missing_or_empty_refused(void **)
 {
-    struct params p = {.string = NULL};
-    struct err e = {0};
+    struct params p = {.string = nullptr};
+    struct err e = {};
 
-    (void)state;
     fake_env("OCF_RESKEY_name", "n");
     assert_int_equal(param_load(tables, &p, &e), -ERR_PARAM);
     assert_string_equal(e.text, "ip is not set, but required: Virtual IP addresses");
@@ -584,12 +567,11 @@ param_load_required_missing_or_empty_refused(void **state)
 }
 
 static void
-param_load_tells_the_first_and_sets_the_rest(void **state)
+param_load_tells_the_first_and_sets_the_rest(void **)
 {
-    struct params p = {.string = NULL};
-    struct err e = {0};
+    struct params p = {.string = nullptr};
+    struct err e = {};
 
-    (void)state;
     fake_env("OCF_RESKEY_name", "n");
     fake_env("OCF_RESKEY_api_timeout", "-1");
     fake_env("OCF_RESKEY_port", "http");
@@ -601,21 +583,20 @@ param_load_tells_the_first_and_sets_the_rest(void **state)
 }
 
 static void
-param_load_wrong_value_leaves_the_default(void **state)
+param_load_wrong_value_leaves_the_default(void **)
 {
-    const struct param_table shared[] = {{aws_params_rows, 0}, {aws_params_drift_rows, 0}, {0}};
-    struct aws_params p = {.client.region = NULL};
+    const struct param_table shared[] = {{aws_params_rows, 0}, {aws_params_drift_rows, 0}, {}};
+    struct aws_params p = {.client.region = nullptr};
 
-    (void)state;
     fake_env("OCF_RESKEY_api_timeout", "soon");
     fake_env("OCF_RESKEY_on_drift", "pray");
-    assert_int_equal(param_load(shared, &p, &(struct err){0}), -ERR_PARAM);
+    assert_int_equal(param_load(shared, &p, &(struct err){}), -ERR_PARAM);
     assert_int_equal(p.client.api_timeout_ms, 5000);
     assert_int_equal(p.on_drift, ON_DRIFT_AUTO);
 }
 
 static void
-param_load_several_tables_each_at_its_base(void **state)
+param_load_several_tables_each_at_its_base(void **)
 {
     struct two {
         char before[3];
@@ -625,14 +606,13 @@ param_load_several_tables_each_at_its_base(void **state)
     const struct param_table both[] = {{rows, offsetof(struct two, own)},
                                        {aws_params_rows, offsetof(struct two, aws)},
                                        {aws_params_drift_rows, offsetof(struct two, aws)},
-                                       {0}};
+                                       {}};
 
-    (void)state;
     fake_env("OCF_RESKEY_name", "n");
     fake_env("OCF_RESKEY_ip", "10.1.0.10");
     fake_env("OCF_RESKEY_region", "eu-west-1");
     fake_env("OCF_RESKEY_on_drift", "repair");
-    assert_int_equal(param_load(both, &p, &(struct err){0}), 0);
+    assert_int_equal(param_load(both, &p, &(struct err){}), 0);
     assert_int_equal(p.own.addresses.n, 1);
     assert_string_equal(p.aws.client.region, "eu-west-1");
     assert_int_equal(p.aws.client.api_timeout_ms, 5000);
@@ -641,7 +621,7 @@ param_load_several_tables_each_at_its_base(void **state)
 }
 
 static void
-param_nearest_of_unknown_names(void **state)
+param_nearest_of_unknown_names(void **)
 {
     static const struct {
         const char *unknown;
@@ -656,17 +636,16 @@ param_nearest_of_unknown_names(void **state)
         {"on_unknwon", "on_unknown"},
         {"apitimeout", "api_timeout"},
         {"cidrs_route", "cidr_routes"},
-        {"zzzzzz", NULL},
-        {"", NULL},
-        {LONG_64 "x", NULL},
+        {"zzzzzz", nullptr},
+        {"", nullptr},
+        {LONG_64 "x", nullptr},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         const char *nearest = param_nearest(tables, cases[i].unknown);
 
         print_message("  %s\n", cases[i].unknown);
-        if (cases[i].nearest == NULL) {
+        if (cases[i].nearest == nullptr) {
             assert_null(nearest);
         } else {
             assert_non_null(nearest);
@@ -677,17 +656,16 @@ param_nearest_of_unknown_names(void **state)
 
 /* The defaults of the shared parameters must be valid values. */
 static void
-param_defaults_of_the_shared_rows_are_valid(void **state)
+param_defaults_of_the_shared_rows_are_valid(void **)
 {
     struct aws_params p;
 
-    (void)state;
     assert_int_equal(
-        param_set(aws_params_drift_rows, aws_params_drift_rows->default_text, &p, NULL), 0);
-    for (const struct param *row = aws_params_rows; row->name != NULL; row++) {
-        struct err e = {0};
+        param_set(aws_params_drift_rows, aws_params_drift_rows->default_text, &p, nullptr), 0);
+    for (const struct param *row = aws_params_rows; row->name != nullptr; row++) {
+        struct err e = {};
 
-        if (row->default_text != NULL) {
+        if (row->default_text != nullptr) {
             assert_int_equal(param_set(row, row->default_text, &p, &e), 0);
         }
         assert_non_null(row->shortdesc.en);
@@ -698,28 +676,26 @@ param_defaults_of_the_shared_rows_are_valid(void **state)
 }
 
 static void
-param_set_one_address_and_one_id(void **state)
+param_set_one_address_and_one_id(void **)
 {
     struct params p;
     char text[ADDR_TEXT_MAX];
 
-    (void)state;
-    assert_int_equal(set(ADDRESS, "2001:DB8::1", &p, NULL), 0);
+    assert_int_equal(set(ADDRESS, "2001:DB8::1", &p, nullptr), 0);
     assert_string_equal(addr_text(&p.address, text), "2001:db8::1");
-    assert_int_equal(set(ADDRESS4, "52.9.0.12", &p, NULL), 0);
+    assert_int_equal(set(ADDRESS4, "52.9.0.12", &p, nullptr), 0);
     assert_string_equal(addr_text(&p.address, text), "52.9.0.12");
-    assert_int_equal(set(ID_ONE, "eipalloc-0123456789abcdef0", &p, NULL), 0);
+    assert_int_equal(set(ID_ONE, "eipalloc-0123456789abcdef0", &p, nullptr), 0);
     assert_string_equal(p.id, "eipalloc-0123456789abcdef0");
 }
 
 static void
-param_number_digits_only_and_only_what_fits(void **state)
+param_number_digits_only_and_only_what_fits(void **)
 {
     static const char *const bad[] = {
         "", "-1", "+1", " 1", "1 ", "1s", "0x1", "1.5", "18446744073709551616"};
     uint64_t value = 7;
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(bad); i++) {
         assert_false(parse_number(bad[i], &value));
         assert_int_equal(value, 7);
@@ -732,16 +708,15 @@ param_number_digits_only_and_only_what_fits(void **state)
 
 /* The value may be exactly one of the allowed words instead of addresses. */
 static void
-param_set_word_in_the_place_of_addresses(void **state)
+param_set_word_in_the_place_of_addresses(void **)
 {
     static const struct param row =
         ROW("value", PARAM_ADDRESSES, addresses, .allowed = "private|public");
     static const char *const wrong[] = {
         "", "priv", "private|public", "privat ", "public private", "public 10.0.0.1", ","};
     struct params p = {.port = 0};
-    struct err e = {0};
+    struct err e = {};
 
-    (void)state;
     assert_int_equal(param_set(&row, "public", &p, &e), 0);
     assert_int_equal(p.addresses.word, 2);
     assert_int_equal(p.addresses.n, 0);
@@ -761,7 +736,7 @@ param_set_word_in_the_place_of_addresses(void **state)
 
 /* The struct is all that an agent sees, so equal structs give equal state files. */
 static void
-param_set_equivalent_spellings_give_the_same_struct(void **state)
+param_set_equivalent_spellings_give_the_same_struct(void **)
 {
     static const struct {
         int row;
@@ -784,14 +759,13 @@ param_set_equivalent_spellings_give_the_same_struct(void **state)
         {DURATION, "30s", "30 S"},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         OCF_FREE struct params *plain = NEW(struct params, 1);
         OCF_FREE struct params *other = NEW(struct params, 1);
 
         print_message("  %s\n", cases[i].other);
-        assert_int_equal(param_set(&rows[cases[i].row], cases[i].plain, plain, NULL), 0);
-        assert_int_equal(param_set(&rows[cases[i].row], cases[i].other, other, NULL), 0);
+        assert_int_equal(param_set(&rows[cases[i].row], cases[i].plain, plain, nullptr), 0);
+        assert_int_equal(param_set(&rows[cases[i].row], cases[i].other, other, nullptr), 0);
         assert_true(addr_equal(&plain->address, &other->address));
         assert_int_equal(plain->addresses.n, other->addresses.n);
         assert_int_equal(plain->cidrs.n, other->cidrs.n);
@@ -809,7 +783,7 @@ param_set_equivalent_spellings_give_the_same_struct(void **state)
 }
 
 static void
-param_set_examples_of_durations_are_allowed(void **state)
+param_set_examples_of_durations_are_allowed(void **)
 {
     static const struct {
         uint64_t min;
@@ -822,12 +796,11 @@ param_set_examples_of_durations_are_allowed(void **state)
         {10000, 60000, "a duration from 10000ms to 60s"},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         const struct param row = {
             .name = "t", .type = PARAM_DURATION, .min = cases[i].min, .max = cases[i].max};
         uint64_t ms = 0;
-        struct err e = {0};
+        struct err e = {};
 
         assert_int_equal(param_set(&row, "x", &ms, &e), -ERR_PARAM);
         assert_string_equal(e.text + strlen("t=\"x\": allowed is "), cases[i].allowed);
@@ -865,5 +838,5 @@ main(void)
         FAKE_TEST(param_set_examples_of_durations_are_allowed),
     };
 
-    return cmocka_run_group_tests_name("param", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("param", tests, nullptr, nullptr);
 }

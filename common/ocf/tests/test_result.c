@@ -12,9 +12,8 @@
 
 /* The numbers are Pacemaker's interface: a header that changed them would change what we mean. */
 static void
-result_exit_code_numbers_are_ocf(void **state)
+result_exit_code_numbers_are_ocf(void **)
 {
-    (void)state;
     assert_int_equal(OK, 0);
     assert_int_equal(GENERIC, 1);
     assert_int_equal(PCMK_OCF_INVALID_PARAM, 2);
@@ -25,7 +24,7 @@ result_exit_code_numbers_are_ocf(void **state)
 }
 
 static void
-result_exit_code_known_state_whatever_the_policy(void **state)
+result_exit_code_known_state_whatever_the_policy(void **)
 {
     static const struct {
         enum ocf_state v;
@@ -40,7 +39,6 @@ result_exit_code_known_state_whatever_the_policy(void **state)
         {OCF_INACTIVE, STOPPED, STOPPED},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         for (int policy = ON_UNKNOWN_DEGRADED; policy <= ON_UNKNOWN_FAIL; policy++) {
             for (int local = OCF_ACTIVE; local <= OCF_UNKNOWN; local++) {
@@ -54,9 +52,8 @@ result_exit_code_known_state_whatever_the_policy(void **state)
 }
 
 static void
-result_exit_code_unknown_monitor_by_policy_never_7(void **state)
+result_exit_code_unknown_monitor_by_policy_never_7(void **)
 {
-    (void)state;
     for (int local = OCF_ACTIVE; local <= OCF_UNKNOWN; local++) {
         assert_int_equal(result_exit_code(OCF_UNKNOWN, OCF_OP_MONITOR, local, ON_UNKNOWN_DEGRADED),
                          DEGRADED);
@@ -67,14 +64,13 @@ result_exit_code_unknown_monitor_by_policy_never_7(void **state)
 }
 
 static void
-result_exit_code_unknown_probe_by_local_evidence(void **state)
+result_exit_code_unknown_probe_by_local_evidence(void **)
 {
-    static const int expected[] = {
-        [OCF_ACTIVE] = OK,      [OCF_PROPAGATING] = OK,    [OCF_DEGRADED] = OK,
-        [OCF_FAILED] = GENERIC, [OCF_ELSEWHERE] = STOPPED, [OCF_INACTIVE] = STOPPED,
-        [OCF_UNKNOWN] = GENERIC};
+    static const int expected[] = {[OCF_ACTIVE] = OK,         [OCF_PROPAGATING] = OK,
+                                   [OCF_DEGRADED] = OK,       [OCF_FAILED] = GENERIC,
+                                   [OCF_ELSEWHERE] = STOPPED, [OCF_INACTIVE] = STOPPED,
+                                   [OCF_UNKNOWN] = GENERIC};
 
-    (void)state;
     for (int policy = ON_UNKNOWN_DEGRADED; policy <= ON_UNKNOWN_FAIL; policy++) {
         for (size_t local = 0; local < ARRAY_LEN(expected); local++) {
             assert_int_equal(result_exit_code(OCF_UNKNOWN, OCF_OP_PROBE, local, policy),
@@ -84,7 +80,7 @@ result_exit_code_unknown_probe_by_local_evidence(void **state)
 }
 
 static void
-result_exit_code_of_error_every_class(void **state)
+result_exit_code_of_error_every_class(void **)
 {
     static const struct {
         enum err_code code;
@@ -122,7 +118,6 @@ result_exit_code_of_error_every_class(void **state)
         {ERR_BUG, GENERIC},
     };
 
-    (void)state;
     assert_int_equal(ARRAY_LEN(cases), ERR_CODE_END); /* none is forgotten */
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         assert_int_equal(result_exit_code_of_error(-(int)cases[i].code), cases[i].exit_code);
@@ -130,7 +125,7 @@ result_exit_code_of_error_every_class(void **state)
 }
 
 static void
-result_reason_table_of_errors(void **state)
+result_reason_table_of_errors(void **)
 {
     static const struct {
         const char *prefix;
@@ -215,7 +210,6 @@ result_reason_table_of_errors(void **state)
         {"p", {.code = -ERR_CANCELLED, .text = "t"}, "p: t"},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         char reason[EXIT_REASON_MAX + 1];
 
@@ -226,14 +220,13 @@ result_reason_table_of_errors(void **state)
 
 /* Every code, with texts as long as they get: within the limit, and the advice whole. */
 static void
-result_reason_long_texts_keep_the_advice(void **state)
+result_reason_long_texts_keep_the_advice(void **)
 {
-    (void)state;
     for (int code = 0; code < ERR_CODE_END; code++) {
         struct err e = {.code = -code};
         char brief[EXIT_REASON_MAX + 1];
         char guarded[EXIT_REASON_MAX + 1 + 8];
-        const char *advice = NULL;
+        const char *advice = nullptr;
 
         (void)snprintf(e.text, sizeof(e.text), "t");
         message_line("p", &e, brief, sizeof(brief));
@@ -250,12 +243,11 @@ result_reason_long_texts_keep_the_advice(void **state)
 
 /* A command that does not fit in is not cut: half an id looks whole. */
 static void
-result_reason_names_no_half_command(void **state)
+result_reason_names_no_half_command(void **)
 {
     struct err e = {.code = -ERR_PARAM, .text = "no route", .advice = "aws ec2 create-route"};
     char reason[EXIT_REASON_MAX + 1];
 
-    (void)state;
     message_line("clients not served", &e, reason, sizeof(reason));
     assert_string_equal(reason, "clients not served: no route: aws ec2 create-route");
     (void)err_set(&e, ERR_PARAM, "no route to 10.1.0.10/32 in rtb-0123456789abcdef0");
@@ -273,7 +265,7 @@ result_reason_names_no_half_command(void **state)
 #define WORDS "so many words that they would leave no room for the fault itself"
 
 static void
-result_shorten_keeps_the_advice_and_whole_ids(void **state)
+result_shorten_keeps_the_advice_and_whole_ids(void **)
 {
     static const char *const cases[][3] = {
         {"short", "wait", "short; wait"},
@@ -289,7 +281,6 @@ result_shorten_keeps_the_advice_and_whole_ids(void **state)
         {DENIED, WORDS, DENIED "; so many words that they would..."},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         char reason[EXIT_REASON_MAX + 1];
 
@@ -299,12 +290,11 @@ result_shorten_keeps_the_advice_and_whole_ids(void **state)
 }
 
 static void
-result_reason_denied_long_action_keeps_the_advice(void **state)
+result_reason_denied_long_action_keeps_the_advice(void **)
 {
     struct err e = {.code = -ERR_DENIED, .text = "t"};
     char reason[EXIT_REASON_MAX + 1];
 
-    (void)state;
     memset(e.action, 'a', sizeof(e.action) - 1);
     memset(e.request_id, 'r', sizeof(e.request_id) - 1);
     message_line("unknown if clients served", &e, reason, sizeof(reason));
@@ -314,13 +304,12 @@ result_reason_denied_long_action_keeps_the_advice(void **state)
 
 /* Of a text in another script, too, which is longer when it is told. */
 static void
-result_reason_of_any_text_is_ascii(void **state)
+result_reason_of_any_text_is_ascii(void **)
 {
     static const char advice[] = "; use longer monitor intervals";
 
-    (void)state;
     for (size_t shift = 0; shift < 8; shift++) {
-        struct err e = {0};
+        struct err e = {};
         char reason[EXIT_REASON_MAX + 1];
 
         (void)err_set(&e, ERR_THROTTLED,
@@ -338,13 +327,12 @@ result_reason_of_any_text_is_ascii(void **state)
 }
 
 static void
-result_reason_long_prefix_within_limit(void **state)
+result_reason_long_prefix_within_limit(void **)
 {
     struct err e = {.code = -ERR_THROTTLED, .text = "t"};
     char prefix[1024] = "";
     char reason[EXIT_REASON_MAX + 1];
 
-    (void)state;
     memset(prefix, 'p', sizeof(prefix) - 1);
     message_line(prefix, &e, reason, sizeof(reason));
     assert_int_equal(strlen(reason), EXIT_REASON_MAX);
@@ -352,7 +340,7 @@ result_reason_long_prefix_within_limit(void **state)
 }
 
 static void
-result_shorten_breaks_no_sentence(void **state)
+result_shorten_breaks_no_sentence(void **)
 {
     static const char *const cases[][3] = {
         {"unknown if clients served, not monitored: "
@@ -371,7 +359,6 @@ result_shorten_breaks_no_sentence(void **state)
          "has stop protection now; see pacemaker.log"},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         char reason[EXIT_REASON_MAX + 1];
 
@@ -382,18 +369,18 @@ result_shorten_breaks_no_sentence(void **state)
 
 /* Whatever the room is, the last word is whole, and it is marked unless it ends a clause. */
 static void
-result_shorten_marks_each_cut_within_a_sentence(void **state)
+result_shorten_marks_each_cut_within_a_sentence(void **)
 {
     static const char what[] = "first: it cannot connect to the host, which is down (for a while)";
 
-    (void)state;
     for (size_t size = sizeof("first: it..."); size < sizeof(what); size++) {
         char reason[sizeof(what)];
 
         message_shorten(what, "", reason, size);
         assert_null(strstr(reason, "to..."));
         assert_null(strstr(reason, "the..."));
-        assert_true(strstr(reason, "...") != NULL || strchr(":,", what[strlen(reason)]) != NULL ||
+        assert_true(strstr(reason, "...") != nullptr ||
+                    strchr(":,", what[strlen(reason)]) != nullptr ||
                     what[strlen(reason) + 1] == '(');
     }
 }
@@ -418,5 +405,5 @@ main(void)
         cmocka_unit_test(result_shorten_marks_each_cut_within_a_sentence),
     };
 
-    return cmocka_run_group_tests_name("result", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("result", tests, nullptr, nullptr);
 }

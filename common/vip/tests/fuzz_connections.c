@@ -9,8 +9,8 @@
 void
 fuzz_run(const char *text, size_t len, struct buf *trace)
 {
-    OCF_CONNECTIONS struct connections set = {0};
-    OCF_CONNECTIONS struct connections again = {0};
+    OCF_CONNECTIONS struct connections set = {};
+    OCF_CONNECTIONS struct connections again = {};
     OCF_BUF struct buf written = BUF_INIT(TEXT_MAX);
 
     connections_parse(text, &set);

@@ -9,7 +9,7 @@ static void
 compare(const char *text, const struct addr *destination, const struct buf *readable,
         struct buf *trace)
 {
-    OCF_FREE char *key = NULL;
+    OCF_FREE char *key = nullptr;
     OCF_BUF struct buf lost = KNOWN_ROUTES_EMPTY;
     const struct known_routes_input in = {
         .found = &KNOWN_ROUTES_EMPTY, .destinations = destination, .n_destinations = 1};
@@ -30,14 +30,14 @@ fuzz_run(const char *text, size_t len, struct buf *trace)
 {
     OCF_BUF struct buf readable = KNOWN_ROUTES_EMPTY;
     struct known_route r;
-    struct addr last = {0};
+    struct addr last = {};
 
     if (len > CACHE_ENTRY_MAX) {
         return;
     }
     for (const char *rest = text; known_routes_next(&rest, &r);) {
         size_t start = readable.len;
-        const char *line = NULL;
+        const char *line = nullptr;
 
         FUZZ_CHECK(region_name_is_valid(r.region) && resource_id_is(r.table_id, "rtb"));
         known_routes_add(&readable, r.region, r.table_id, &r.destination);

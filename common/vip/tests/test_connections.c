@@ -18,12 +18,11 @@ add(struct connections *set, const char *local, const char *peer, uint16_t peer_
 }
 
 static void
-connections_text_stays_readable_for_other_versions(void **state)
+connections_text_stays_readable_for_other_versions(void **)
 {
-    OCF_CONNECTIONS struct connections set = {0};
+    OCF_CONNECTIONS struct connections set = {};
     OCF_BUF struct buf text = BUF_INIT(1000);
 
-    (void)state;
     add(&set, "10.1.0.10", "10.0.2.101", 0x9c40);
     add(&set, "10.1.0.10", "10.0.2.100", 0x9c42);
     add(&set, "10.1.0.10", "10.0.2.100", 0x9c40);
@@ -35,12 +34,11 @@ connections_text_stays_readable_for_other_versions(void **state)
 }
 
 static void
-connections_in_several_parts_are_read_back(void **state)
+connections_in_several_parts_are_read_back(void **)
 {
-    OCF_CONNECTIONS struct connections set = {0};
-    OCF_CONNECTIONS struct connections parsed = {0};
+    OCF_CONNECTIONS struct connections set = {};
+    OCF_CONNECTIONS struct connections parsed = {};
 
-    (void)state;
     for (uint16_t port = 1; port < 500; port++) {
         add(&set, "2001:db8::10", port % 2 ? "2001:db8:1::7" : "fd00::1", (uint16_t)(131 * port));
         add(&set, "10.1.0.10", "203.0.113.9", port);
@@ -58,15 +56,14 @@ connections_in_several_parts_are_read_back(void **state)
 }
 
 static void
-connections_parse_ends_at_a_malformed_item(void **state)
+connections_parse_ends_at_a_malformed_item(void **)
 {
     static const char *const texts[] = {
         "1,2", "1,+", "1,x,3,", "1,A,3,",
         "1,1000000000000000000000000000000000000000000000000000000000000000000000002,3,"};
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(texts); i++) {
-        OCF_CONNECTIONS struct connections set = {0};
+        OCF_CONNECTIONS struct connections set = {};
 
         connections_parse(texts[i], &set);
         assert_int_equal(set.n, 1);
@@ -74,13 +71,12 @@ connections_parse_ends_at_a_malformed_item(void **state)
 }
 
 static void
-connections_merge_at_the_limit_keeps_the_own_ones(void **state)
+connections_merge_at_the_limit_keeps_the_own_ones(void **)
 {
     OCF_CONNECTIONS struct connections set = {NEW(struct connection, CONNECTIONS_MAX), 0};
-    OCF_CONNECTIONS struct connections more = {0};
+    OCF_CONNECTIONS struct connections more = {};
     struct addr peer;
 
-    (void)state;
     assert_true(addr_parse("10.0.0.1", &peer));
     for (; set.n < CONNECTIONS_MAX - 1; set.n++) {
         set.items[set.n].peer = connection_end(&peer, htons((uint16_t)set.n));
@@ -101,5 +97,5 @@ main(void)
         cmocka_unit_test(connections_parse_ends_at_a_malformed_item),
         cmocka_unit_test(connections_merge_at_the_limit_keeps_the_own_ones)};
 
-    return cmocka_run_group_tests_name("connections", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("connections", tests, nullptr, nullptr);
 }

@@ -3,6 +3,7 @@
 #include "tests/fake_program.h"
 
 #include "base/array.h"
+#include "ocf/client.h"
 #include "vip/foreign_routes.h"
 
 #define PEER_ENI "eni-0123456789abcdef2"
@@ -56,9 +57,9 @@ static const struct {
 static void
 begin(struct fake *f, struct ocf_ctx *ctx, const char *cib)
 {
-    fake_program("corosync-cmapctl", cib == NULL ? "exit 1" : CMAP);
-    fake_program("cibadmin", cib == NULL ? "exit 102" : cib);
-    fake_instance_init(f, ctx, NULL);
+    fake_program("corosync-cmapctl", cib == nullptr ? "exit 1" : CMAP);
+    fake_program("cibadmin", cib == nullptr ? "exit 102" : cib);
+    fake_instance_init(f, ctx, nullptr);
 }
 
 /*
@@ -70,11 +71,11 @@ separate(struct ocf_ctx *ctx, struct foreign_routes *found, const char *destinat
          const char *letters, const char *expected)
 {
     static const struct instance_nic nic = {.eni_id = FAKE_ENI, .vpc_id = FAKE_VPC};
-    OCF_CLEANUP(ec2_route_tables_done) struct ec2_route_tables tables = {0};
+    OCF_CLEANUP(ec2_route_tables_done) struct ec2_route_tables tables = {};
     struct param_addresses addresses = {.n = 1};
     struct foreign_routes_input in = {
         .deadline = ctx->deadline, .nic = &nic, .addresses = &addresses};
-    struct err e = {0};
+    struct err e = {};
 
     assert_true(addr_parse_cidr(ADDRESS, &addresses.items[0]));
     assert_int_equal(ocf_aws(ctx, &in.session, &e), 0);
@@ -109,12 +110,12 @@ foreign_routes_are_those_of_gateways_and_strangers(void **state)
         const char *cib;
         const char *interfaces; /* EC2's answer; NULL if EC2 must not be asked */
     } cases[] = {
-        {"gateways, even deleted ones", NETWORK, "hgG", "gG", CLUSTER, NULL},
-        {"only a gateway", ADDRESS, "g", "g", CLUSTER, NULL},
-        {"a move of an address", ADDRESS, "pp", "", CLUSTER, NULL},
-        {"a failover after fencing", NETWORK, "PPg", "g", CLUSTER, NULL},
-        {"a deleted interface", NETWORK, "hD", "", CLUSTER, NULL},
-        {"the previous owner of an address", ADDRESS, "ssg", "g", CLUSTER, NULL},
+        {"gateways, even deleted ones", NETWORK, "hgG", "gG", CLUSTER, nullptr},
+        {"only a gateway", ADDRESS, "g", "g", CLUSTER, nullptr},
+        {"a move of an address", ADDRESS, "pp", "", CLUSTER, nullptr},
+        {"a failover after fencing", NETWORK, "PPg", "g", CLUSTER, nullptr},
+        {"a deleted interface", NETWORK, "hD", "", CLUSTER, nullptr},
+        {"the previous owner of an address", ADDRESS, "ssg", "g", CLUSTER, nullptr},
         {"a move of a network", NETWORK, "pp", "", CLUSTER, BOTH},
         {"the second interface of a node", NETWORK, "h2", "", CLUSTER, BOTH},
         {"only a stranger", NETWORK, "s", "s", CLUSTER, BOTH},
@@ -122,12 +123,12 @@ foreign_routes_are_those_of_gateways_and_strangers(void **state)
         {"a stopped stranger beside a stopped node", NETWORK, "PS", "S", CLUSTER, BOTH},
         {"a stopped predecessor beside a stranger", NETWORK, "Ss", "s", CLUSTER, BOTH},
         {"a stranger beside a terminated node", ADDRESS, "Ds", "s", CLUSTER, INTERFACES(OWN)},
-        {"a network without a cluster", NETWORK, "hsg", "sg", NULL, NULL},
-        {"an address without a cluster", ADDRESS, "hsg", "g", NULL, NULL},
+        {"a network without a cluster", NETWORK, "hsg", "sg", nullptr, nullptr},
+        {"an address without a cluster", ADDRESS, "hsg", "g", nullptr, nullptr},
         {"a network with a ticket", NETWORK, "ps", "s", TICKET, BOTH},
         {"a network of a stranger with a ticket", NETWORK, "s", "s", TICKET, BOTH},
-        {"a network of a stopped instance with a ticket", NETWORK, "S", "", TICKET, NULL},
-        {"an address of another site", ADDRESS, "ss", "", TICKET, NULL},
+        {"a network of a stopped instance with a ticket", NETWORK, "S", "", TICKET, nullptr},
+        {"an address of another site", ADDRESS, "ss", "", TICKET, nullptr},
         {"an address that another site was moving", ADDRESS, "sS", "", TICKET, BOTH},
         {"a stranger beside a node with a ticket", ADDRESS, "ps", "s", TICKET, BOTH},
         {"a network with a remote node", NETWORK, "hs", "s", REMOTE, BOTH},
@@ -138,25 +139,25 @@ foreign_routes_are_those_of_gateways_and_strangers(void **state)
     struct fake *f = *state;
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        OCF_CLEANUP(foreign_routes_done) struct foreign_routes found = {0};
+        OCF_CLEANUP(foreign_routes_done) struct foreign_routes found = {};
         size_t n_before = fake_count(f, "Action=");
         FAKE_INSTANCE ctx;
 
         print_message("  %s\n", cases[i].name);
         begin(f, &ctx, cases[i].cib);
-        if (cases[i].interfaces != NULL) {
+        if (cases[i].interfaces != nullptr) {
             FAKE_SCRIPT(f, {ASKED, .status = 200, .answer = cases[i].interfaces});
         }
         assert_int_equal(
             separate(&ctx, &found, cases[i].destination, cases[i].routes, cases[i].foreign), 0);
-        assert_int_equal(fake_count(f, "Action=") - n_before, cases[i].interfaces != NULL);
+        assert_int_equal(fake_count(f, "Action=") - n_before, cases[i].interfaces != nullptr);
     }
 }
 
 static void
 foreign_routes_let_a_half_done_takeover_go_on(void **state)
 {
-    OCF_CLEANUP(foreign_routes_done) struct foreign_routes found = {0};
+    OCF_CLEANUP(foreign_routes_done) struct foreign_routes found = {};
     FAKE_INSTANCE ctx;
 
     begin(*state, &ctx, CLUSTER);
@@ -169,7 +170,7 @@ foreign_routes_let_a_half_done_takeover_go_on(void **state)
 static void
 foreign_routes_need_an_answer_unless_it_is_denied(void **state)
 {
-    OCF_CLEANUP(foreign_routes_done) struct foreign_routes found = {0};
+    OCF_CLEANUP(foreign_routes_done) struct foreign_routes found = {};
     struct fake *f = *state;
     FAKE_INSTANCE ctx;
 
@@ -185,7 +186,7 @@ foreign_routes_need_an_answer_unless_it_is_denied(void **state)
 static void
 foreign_routes_know_a_recorded_node_despite_a_denial(void **state)
 {
-    OCF_CLEANUP(foreign_routes_done) struct foreign_routes found = {0};
+    OCF_CLEANUP(foreign_routes_done) struct foreign_routes found = {};
     struct fake *f = *state;
     FAKE_INSTANCE ctx;
 

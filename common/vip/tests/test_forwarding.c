@@ -39,18 +39,24 @@ forwarding_is_judged_as_the_kernel_does(void **state)
         enum ocf_state state;
         const char *told;
     } cases[] = {
-        {V4, {"1", "1", "0", NULL, NULL}, OCF_ACTIVE, "ok: eth0.5 forwards IPv4\n"},
-        {V4, {"0", "1", "0", NULL, NULL}, OCF_ACTIVE, "ok: "},
-        {V4, {"0", "0", "1", NULL, NULL}, OCF_DEGRADED, ": sysctl -w net.ipv4.ip_forward=1" KEEP},
+        {V4, {"1", "1", "0", nullptr, nullptr}, OCF_ACTIVE, "ok: eth0.5 forwards IPv4\n"},
+        {V4, {"0", "1", "0", nullptr, nullptr}, OCF_ACTIVE, "ok: "},
         {V4,
-         {"1", "0", "1", NULL, NULL},
+         {"0", "0", "1", nullptr, nullptr},
+         OCF_DEGRADED,
+         ": sysctl -w net.ipv4.ip_forward=1" KEEP},
+        {V4,
+         {"1", "0", "1", nullptr, nullptr},
          OCF_DEGRADED,
          ": sysctl -w net.ipv4.conf.eth0/5.forwarding=1" KEEP},
-        {V4, {"1", NULL, "1", NULL, NULL}, OCF_ACTIVE, "IP forwarding not checked: cannot open"},
-        {V6, {"0", "0", "1", NULL, "1"}, OCF_ACTIVE, "ok: eth0.5 forwards IPv6\n"},
+        {V4,
+         {"1", nullptr, "1", nullptr, nullptr},
+         OCF_ACTIVE,
+         "IP forwarding not checked: cannot open"},
+        {V6, {"0", "0", "1", nullptr, "1"}, OCF_ACTIVE, "ok: eth0.5 forwards IPv6\n"},
         {V6, {"0", "0", "0", "1", "1"}, OCF_ACTIVE, "ok: "},
         {V6,
-         {"1", "1", "0", NULL, "0"},
+         {"1", "1", "0", nullptr, "0"},
          OCF_DEGRADED,
          ": sysctl -w net.ipv6.conf.all.forwarding=1" KEEP},
         {V6,
@@ -72,7 +78,7 @@ forwarding_is_judged_as_the_kernel_does(void **state)
 
         assert_true(addr_parse_cidr(cases[i].network, &networks.items[0]));
         set_host(dir, &cases[i].host);
-        fake_instance_init(f, &ctx, NULL);
+        fake_instance_init(f, &ctx, nullptr);
         fake_instance_stderr_begin(&caught);
         forwarding_check(&ctx, &in, &monitored);
         ctx.operation = OCF_OP_START;
@@ -93,5 +99,5 @@ main(void)
 {
     static const struct CMUnitTest tests[] = {FAKE_TEST(forwarding_is_judged_as_the_kernel_does)};
 
-    return cmocka_run_group_tests_name("forwarding", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("forwarding", tests, nullptr, nullptr);
 }

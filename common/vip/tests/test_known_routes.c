@@ -25,12 +25,11 @@ cidr(const char *text)
 #define LIST OCF_BUF struct buf
 
 static void
-known_routes_next_reads_what_add_writes(void **state)
+known_routes_next_reads_what_add_writes(void **)
 {
     LIST again = KNOWN_ROUTES_EMPTY;
     struct known_route r;
 
-    (void)state;
     for (const char *rest = LINES; known_routes_next(&rest, &r);) {
         known_routes_add(&again, r.region, r.table_id, &r.destination);
     }
@@ -41,7 +40,7 @@ known_routes_next_reads_what_add_writes(void **state)
 static bool
 is_in(const char *region, const void *arg)
 {
-    return strstr(arg, region) != NULL;
+    return strstr(arg, region) != nullptr;
 }
 
 /* What is missed when AWS shows `found`, as lines. */
@@ -56,11 +55,11 @@ compare(struct fake *f, enum ocf_operation operation, bool standby, const char *
     struct known_routes_input look = {.found = &now,
                                       .destinations = destinations,
                                       .n_destinations = ARRAY_LEN(destinations),
-                                      .has_answered = answered == NULL ? NULL : is_in,
+                                      .has_answered = answered == nullptr ? nullptr : is_in,
                                       .arg = answered};
     FAKE_INSTANCE ctx;
 
-    fake_instance_init(f, &ctx, NULL);
+    fake_instance_init(f, &ctx, nullptr);
     ctx.operation = operation;
     ctx.role_stopped = standby;
     buf_adds(&now, found);
@@ -80,27 +79,27 @@ known_routes_compare_misses_in_a_monitor_until_the_next_start(void **state)
     FAKE_INSTANCE ctx;
 
     /* Nothing is known, and nothing missed. */
-    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, NULL, "");
-    compare(f, OCF_OP_START, false, ALL_OF_TOKYO, NULL, "");
-    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, NULL, TOKYO_LOST);
+    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, nullptr, "");
+    compare(f, OCF_OP_START, false, ALL_OF_TOKYO, nullptr, "");
+    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, nullptr, TOKYO_LOST);
     /* Neither do those who only look make it known, nor a standby node. */
-    compare(f, OCF_OP_PROBE, false, ONE_OF_TOKYO, NULL, "");
-    compare(f, OCF_OP_MONITOR, true, ONE_OF_TOKYO, NULL, "");
-    compare(f, OCF_OP_VALIDATE, false, ONE_OF_TOKYO, NULL, TOKYO_LOST);
-    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, NULL, TOKYO_LOST);
+    compare(f, OCF_OP_PROBE, false, ONE_OF_TOKYO, nullptr, "");
+    compare(f, OCF_OP_MONITOR, true, ONE_OF_TOKYO, nullptr, "");
+    compare(f, OCF_OP_VALIDATE, false, ONE_OF_TOKYO, nullptr, TOKYO_LOST);
+    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, nullptr, TOKYO_LOST);
     /* It has come back, and goes again. */
-    compare(f, OCF_OP_MONITOR, false, ALL_OF_TOKYO, NULL, "");
-    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, NULL, TOKYO_LOST);
-    compare(f, OCF_OP_RELOAD, false, ONE_OF_TOKYO, NULL, "");
-    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, NULL, TOKYO_LOST);
-    compare(f, OCF_OP_START, false, ONE_OF_TOKYO, NULL, "");
-    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, NULL, "");
+    compare(f, OCF_OP_MONITOR, false, ALL_OF_TOKYO, nullptr, "");
+    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, nullptr, TOKYO_LOST);
+    compare(f, OCF_OP_RELOAD, false, ONE_OF_TOKYO, nullptr, "");
+    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, nullptr, TOKYO_LOST);
+    compare(f, OCF_OP_START, false, ONE_OF_TOKYO, nullptr, "");
+    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, nullptr, "");
     /* After a stop it is no matter of this node. */
-    compare(f, OCF_OP_START, false, ALL_OF_TOKYO, NULL, "");
-    fake_instance_init(f, &ctx, NULL);
+    compare(f, OCF_OP_START, false, ALL_OF_TOKYO, nullptr, "");
+    fake_instance_init(f, &ctx, nullptr);
     known_routes_drop(&ctx);
-    compare(f, OCF_OP_VALIDATE, false, ONE_OF_TOKYO, NULL, "");
-    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, NULL, "");
+    compare(f, OCF_OP_VALIDATE, false, ONE_OF_TOKYO, nullptr, "");
+    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, nullptr, "");
 }
 
 static void
@@ -108,9 +107,9 @@ known_routes_compare_learns_in_a_monitor(void **state)
 {
     struct fake *f = *state;
 
-    compare(f, OCF_OP_START, false, ONE_OF_TOKYO, NULL, "");
-    compare(f, OCF_OP_MONITOR, false, ALL_OF_TOKYO, NULL, "");
-    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, NULL, TOKYO_LOST);
+    compare(f, OCF_OP_START, false, ONE_OF_TOKYO, nullptr, "");
+    compare(f, OCF_OP_MONITOR, false, ALL_OF_TOKYO, nullptr, "");
+    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, nullptr, TOKYO_LOST);
 }
 
 static void
@@ -138,11 +137,11 @@ known_routes_compare_forgets_what_is_not_wanted(void **state)
         .found = &nothing, .destinations = &destination, .n_destinations = 1};
     FAKE_INSTANCE ctx;
 
-    compare(f, OCF_OP_START, false, ONE_OF_TOKYO, NULL, "");
-    fake_instance_init(f, &ctx, NULL);
+    compare(f, OCF_OP_START, false, ONE_OF_TOKYO, nullptr, "");
+    fake_instance_init(f, &ctx, nullptr);
     known_routes_update(&ctx, &look, &lost);
     assert_int_equal(lost.len, 0);
-    compare(f, OCF_OP_MONITOR, false, "", NULL, "");
+    compare(f, OCF_OP_MONITOR, false, "", nullptr, "");
 }
 
 static void
@@ -161,18 +160,18 @@ known_routes_compare_without_a_list_that_can_be_read_misses_nothing(void **state
         LINES OSAKA,
     };
     struct fake *f = *state;
-    OCF_FREE char *key = NULL;
+    OCF_FREE char *key = nullptr;
     LIST nothing = KNOWN_ROUTES_EMPTY;
     LIST lost = KNOWN_ROUTES_EMPTY;
     struct known_routes_input look = {.found = &nothing};
     FAKE_INSTANCE ctx;
 
-    compare(f, OCF_OP_START, false, ONE_OF_TOKYO, NULL, "");
-    fake_instance_init(f, &ctx, NULL);
+    compare(f, OCF_OP_START, false, ONE_OF_TOKYO, nullptr, "");
+    fake_instance_init(f, &ctx, nullptr);
     key = ocf_key(&ctx, "known-routes");
     for (size_t i = 0; i < ARRAY_LEN(damaged); i++) {
         cache_put(&f->cache, key, damaged[i], strlen(damaged[i]));
-        compare(f, OCF_OP_MONITOR, false, "", NULL, "");
+        compare(f, OCF_OP_MONITOR, false, "", nullptr, "");
     }
     ctx.cache = (struct cache){.dir_fd = -1, .dir = "/run/x/ocf-aws", .error = ENOSPC};
     known_routes_update(&ctx, &look, &lost);
@@ -191,15 +190,15 @@ known_routes_compare_more_than_an_entry_holds_is_forgotten(void **state)
     char table_id[AWS_ID_MAX];
     FAKE_INSTANCE ctx;
 
-    compare(f, OCF_OP_START, false, ONE_OF_TOKYO, NULL, "");
-    fake_instance_init(f, &ctx, NULL);
+    compare(f, OCF_OP_START, false, ONE_OF_TOKYO, nullptr, "");
+    fake_instance_init(f, &ctx, nullptr);
     ctx.operation = OCF_OP_START;
     for (unsigned i = 0; i < 6400; i++) {
         (void)snprintf(table_id, sizeof(table_id), "rtb-%08x", i);
         known_routes_add(&found, TOKYO, table_id, &destination);
     }
     known_routes_update(&ctx, &look, &lost);
-    compare(f, OCF_OP_MONITOR, false, "", NULL, "");
+    compare(f, OCF_OP_MONITOR, false, "", nullptr, "");
 }
 
 #define ON_NODE "OCF_RESKEY_CRM_meta_on_node"
@@ -223,20 +222,20 @@ a_loss_is_shared_once_and_until_it_ends(void **state)
 {
     struct fake *f = *state;
 
-    join_cluster(NULL);
-    compare(f, OCF_OP_START, false, ALL_OF_TOKYO, NULL, "");
-    compare(f, OCF_OP_MONITOR, false, ALL_OF_TOKYO, NULL, "");
-    compare(f, OCF_OP_MONITOR, false, ALL_OF_TOKYO, NULL, "");
+    join_cluster(nullptr);
+    compare(f, OCF_OP_START, false, ALL_OF_TOKYO, nullptr, "");
+    compare(f, OCF_OP_MONITOR, false, ALL_OF_TOKYO, nullptr, "");
+    compare(f, OCF_OP_MONITOR, false, ALL_OF_TOKYO, nullptr, "");
     assert_string_equal(fake_program_arguments(), GET);
     fake_program("crm_resource", "exit 1");
-    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, NULL, TOKYO_LOST);
+    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, nullptr, TOKYO_LOST);
     fake_program("crm_resource", "exit 0");
-    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, NULL, TOKYO_LOST);
-    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, NULL, TOKYO_LOST);
+    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, nullptr, TOKYO_LOST);
+    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, nullptr, TOKYO_LOST);
     compare(f, OCF_OP_MONITOR, false, "", OSAKA, "");
     assert_string_equal(fake_program_arguments(), SET(WORD_B) SET(WORD_B));
-    compare(f, OCF_OP_MONITOR, false, ALL_OF_TOKYO, NULL, "");
-    compare(f, OCF_OP_MONITOR, false, ALL_OF_TOKYO, NULL, "");
+    compare(f, OCF_OP_MONITOR, false, ALL_OF_TOKYO, nullptr, "");
+    compare(f, OCF_OP_MONITOR, false, ALL_OF_TOKYO, nullptr, "");
     assert_string_equal(fake_program_arguments(), DELETE);
 }
 
@@ -246,11 +245,11 @@ the_next_node_asks_again_for_a_loss_that_it_could_not_read(void **state)
     struct fake *f = *state;
 
     join_cluster(WORD_B);
-    compare(f, OCF_OP_START, false, ONE_OF_TOKYO, NULL, "");
+    compare(f, OCF_OP_START, false, ONE_OF_TOKYO, nullptr, "");
     fake_program("crm_resource", "exit 102");
-    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, NULL, "");
+    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, nullptr, "");
     join_cluster(WORD_B);
-    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, NULL, TOKYO_LOST);
+    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, nullptr, TOKYO_LOST);
     assert_string_equal(fake_program_arguments(), GET);
 }
 
@@ -260,16 +259,16 @@ the_next_node_inherits_a_loss_until_the_operator_accepts_it(void **state)
     struct fake *f = *state;
 
     join_cluster(WORD_B " " OSAKA "," A "," V6);
-    compare(f, OCF_OP_VALIDATE, false, ONE_OF_TOKYO, NULL, "");
+    compare(f, OCF_OP_VALIDATE, false, ONE_OF_TOKYO, nullptr, "");
     compare(f, OCF_OP_START, false, ONE_OF_TOKYO, TOKYO, "");
-    compare(f, OCF_OP_START, false, ONE_OF_TOKYO, NULL, "");
-    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, NULL, TOKYO_LOST OSAKA " " A " " V6 "\n");
+    compare(f, OCF_OP_START, false, ONE_OF_TOKYO, nullptr, "");
+    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, nullptr, TOKYO_LOST OSAKA " " A " " V6 "\n");
     assert_string_equal(fake_program_arguments(), GET);
-    fake_env(ON_NODE, NULL);
-    compare(f, OCF_OP_START, false, ONE_OF_TOKYO, NULL, "");
+    fake_env(ON_NODE, nullptr);
+    compare(f, OCF_OP_START, false, ONE_OF_TOKYO, nullptr, "");
     assert_string_equal(fake_program_arguments(), DELETE);
     fake_env(ON_NODE, "n1");
-    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, NULL, "");
+    compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, nullptr, "");
     assert_string_equal(fake_program_arguments(), "");
 }
 
@@ -279,9 +278,9 @@ an_inherited_loss_that_has_ended_is_deleted_by_the_first_monitor(void **state)
     struct fake *f = *state;
 
     join_cluster(WORD_B);
-    compare(f, OCF_OP_START, false, ALL_OF_TOKYO, NULL, "");
+    compare(f, OCF_OP_START, false, ALL_OF_TOKYO, nullptr, "");
     assert_string_equal(fake_program_arguments(), "");
-    compare(f, OCF_OP_MONITOR, false, ALL_OF_TOKYO, NULL, "");
+    compare(f, OCF_OP_MONITOR, false, ALL_OF_TOKYO, nullptr, "");
     assert_string_equal(fake_program_arguments(), GET DELETE);
 }
 
@@ -293,8 +292,8 @@ a_damaged_attribute_is_ignored(void **state)
 
     for (size_t i = 0; i < ARRAY_LEN(damaged); i++) {
         join_cluster(damaged[i]);
-        compare(f, OCF_OP_START, false, ONE_OF_TOKYO, NULL, "");
-        compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, NULL, "");
+        compare(f, OCF_OP_START, false, ONE_OF_TOKYO, nullptr, "");
+        compare(f, OCF_OP_MONITOR, false, ONE_OF_TOKYO, nullptr, "");
     }
 }
 

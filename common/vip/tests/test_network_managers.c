@@ -20,12 +20,12 @@ each_service_that_removes_addresses_is_found(void **state)
         const char *files[3][2];
         const char *id; /* NULL: none */
     } cases[] = {
-        {{{NULL}}, NULL},
-        {{{STATE, "ADMIN_STATE=unmanaged\n"}}, NULL},
+        {{{nullptr}}, nullptr},
+        {{{STATE, "ADMIN_STATE=unmanaged\n"}}, nullptr},
         {{{STATE, MANAGED}, {MAIN, "[Network]\nDHCP=ipv4\n"}}, "networkd-removes-address"},
         {{{STATE, MANAGED}, {MAIN, KEEP "dhcp\n"}}, "networkd-removes-address"},
-        {{{STATE, MANAGED}, {MAIN, KEEP "true\n"}}, NULL},
-        {{{STATE, MANAGED}, {DROP_IN, KEEP " static\r\n"}}, NULL},
+        {{{STATE, MANAGED}, {MAIN, KEEP "true\n"}}, nullptr},
+        {{{STATE, MANAGED}, {DROP_IN, KEEP " static\r\n"}}, nullptr},
         {{{STATE, MANAGED}, {DROP_IN, "[Network]\n#KeepConfiguration=yes\n"}},
          "networkd-removes-address"},
         {{{STATE, MANAGED}, {MAIN, KEEP "yes\n"}, {DROP_IN, KEEP "no"}},
@@ -35,21 +35,21 @@ each_service_that_removes_addresses_is_found(void **state)
         {{{"etc/systemd/system/timers.target.wants/nm-cloud-setup.timer", ""}},
          "nm-cloud-setup-enabled"},
         {{{IFCFG, "CLOUD_NETCONFIG_MANAGE='yes'\n"}}, "cloud-netconfig-enabled"},
-        {{{IFCFG, "CLOUD_NETCONFIG_MANAGE=\"no\"\n"}}, NULL},
+        {{{IFCFG, "CLOUD_NETCONFIG_MANAGE=\"no\"\n"}}, nullptr},
     };
     const struct netif_link link = {.index = 2, .name = "ens5"};
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        OCF_FINDINGS struct findings found = {0};
+        OCF_FINDINGS struct findings found = {};
         char root[PATH_MAX];
 
         (void)snprintf(root, sizeof(root), "%s", fake_path(*state, NUMBER(i)));
-        for (size_t k = 0; k < ARRAY_LEN(cases[i].files) && cases[i].files[k][0] != NULL; k++) {
+        for (size_t k = 0; k < ARRAY_LEN(cases[i].files) && cases[i].files[k][0] != nullptr; k++) {
             fake_file_below(root, cases[i].files[k][0], cases[i].files[k][1]);
         }
         network_managers_check(root, &link, &found);
-        assert_int_equal(found.n, cases[i].id != NULL);
-        assert_true(cases[i].id == NULL || finding_is(&found.items[0], cases[i].id));
+        assert_int_equal(found.n, cases[i].id != nullptr);
+        assert_true(cases[i].id == nullptr || finding_is(&found.items[0], cases[i].id));
     }
 }
 
@@ -61,5 +61,5 @@ main(void)
                                         fake_teardown),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

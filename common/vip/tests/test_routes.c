@@ -2,25 +2,18 @@
 /* The calls that write routes, and the source/destination check. */
 #include "tests/fake_instance.h"
 
+#include "ocf/client.h"
 #include "vip/routes.h"
 
-#define DENIED                                                                                     \
-    {                                                                                              \
-        .status = 403, .answer = FAKE_EC2_ERROR("UnauthorizedOperation", "m")                      \
-    }
-#define LOST                                                                                       \
-    {                                                                                              \
-        .error = ERR_NETWORK, .sent = true                                                         \
-    }
+#define DENIED {.status = 403, .answer = FAKE_EC2_ERROR("UnauthorizedOperation", "m")}
+#define LOST   {.error = ERR_NETWORK, .sent = true}
 #define CHECK_IS(value)                                                                            \
-    {                                                                                              \
-        .status = 200,                                                                             \
-        .answer =                                                                                  \
-            "<DescribeNetworkInterfacesResponse><networkInterfaceSet><item><"                      \
-            "networkInterfaceId>" FAKE_ENI "</networkInterfaceId><vpcId>" FAKE_VPC                 \
-            "</vpcId><sourceDestCheck>" value                                                      \
-            "</sourceDestCheck></item></networkInterfaceSet></DescribeNetworkInterfacesResponse>"  \
-    }
+    {.status = 200,                                                                                \
+     .answer =                                                                                     \
+         "<DescribeNetworkInterfacesResponse><networkInterfaceSet><item><"                         \
+         "networkInterfaceId>" FAKE_ENI "</networkInterfaceId><vpcId>" FAKE_VPC                    \
+         "</vpcId><sourceDestCheck>" value                                                         \
+         "</sourceDestCheck></item></networkInterfaceSet></DescribeNetworkInterfacesResponse>"}
 
 #define V4                 "10.1.0.10/32"
 #define V6                 "2001:db8::1/128"
@@ -31,7 +24,7 @@
 #define FORM(action, rest) "Action=" action "&Version=2016-11-15&" rest
 
 static void
-route_call_names_table_destination_and_target(void **state)
+route_call_names_table_destination_and_target(void **)
 {
     static const struct {
         const char *table_id;
@@ -60,14 +53,13 @@ route_call_names_table_destination_and_target(void **state)
               "&DestinationCidrBlock=10.1.0.10%2F32&TransitGatewayAttachmentId=" ATTACH)},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
-        struct link l = route_link(cases[i].table_id, &(struct addr){0}, cases[i].target);
+        struct link l = route_link(cases[i].table_id, &(struct addr){}, cases[i].target);
         OCF_AWS_CALL struct aws_call c;
 
         l.fit = cases[i].fit;
         assert_true(addr_parse_cidr(cases[i].destination, &l.address));
-        route_call(NULL, &l, LINK_TAKE, cases[i].dry_run, &c);
+        route_call(nullptr, &l, LINK_TAKE, cases[i].dry_run, &c);
         assert_string_equal(buf_str(&c.body), cases[i].form);
     }
 }
@@ -99,7 +91,7 @@ route_settle_tells_missing_objects_from_refusals(void **state)
         c.write = true;
         FAKE_SCRIPT(f, {.status = 400, .answer = cases[i].answer});
         assert_true(aws_call_all(&f->session, &c, 1, fake_deadline(f, 30000)) < 0);
-        route_settle(&(struct ocf_ctx){0}, NULL, LINK_TAKE, &c);
+        route_settle(&(struct ocf_ctx){}, nullptr, LINK_TAKE, &c);
         assert_int_equal(c.error.code, cases[i].code);
     }
 }
@@ -125,10 +117,10 @@ route_disable_source_dest_check_results(void **state)
         {LOST, true, OCF_ACQUIRE_REPEAT},
         {LOST, false, OCF_ACQUIRE_UNCONFIRMED},
     };
-    struct err e = {0};
+    struct err e = {};
     FAKE_INSTANCE ctx;
 
-    fake_instance_init(*state, &ctx, NULL);
+    fake_instance_init(*state, &ctx, nullptr);
     assert_int_equal(route_disable_source_dest_check(&ctx, &leaves, FAKE_ENI, true, &e),
                      OCF_ACQUIRE_ACCEPTED);
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
@@ -156,10 +148,10 @@ route_disable_source_dest_check_denied_fails_unless_it_is_off(void **state)
 
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         struct route_params params = disables;
-        struct err e = {0};
+        struct err e = {};
         FAKE_INSTANCE ctx;
 
-        fake_instance_init(*state, &ctx, NULL);
+        fake_instance_init(*state, &ctx, nullptr);
         FAKE_SCRIPT(*state, DENIED, cases[i].read);
         assert_int_equal(route_disable_source_dest_check(&ctx, &params, FAKE_ENI, true, &e),
                          cases[i].result);
@@ -168,18 +160,10 @@ route_disable_source_dest_check_denied_fails_unless_it_is_off(void **state)
     }
 }
 
-#define TURNS_OFF                                                                                  \
-    {                                                                                              \
-        .body = "SourceDestCheck.Value=false", .status = 200, .answer = "<R/>"                     \
-    }
+#define TURNS_OFF {.body = "SourceDestCheck.Value=false", .status = 200, .answer = "<R/>"}
 #define MAY_TURN_OFF                                                                               \
-    {                                                                                              \
-        .body = "&DryRun=true", .status = 412, .answer = FAKE_EC2_ERROR("DryRunOperation", "m")    \
-    }
-#define REFUSED                                                                                    \
-    {                                                                                              \
-        .status = 400, .answer = FAKE_EC2_ERROR("InvalidParameterValue", "m")                      \
-    }
+    {.body = "&DryRun=true", .status = 412, .answer = FAKE_EC2_ERROR("DryRunOperation", "m")}
+#define REFUSED {.status = 400, .answer = FAKE_EC2_ERROR("InvalidParameterValue", "m")}
 
 /* Run check_traffic() of an action that begins `after_s` seconds after the previous one. */
 static struct ocf_probe
@@ -189,11 +173,11 @@ check_after(struct fake *f, unsigned after_s, enum ocf_operation operation, unsi
     static const struct param_addresses none = {.n = 0};
     static const struct instance_nic nic = {.eni_id = FAKE_ENI};
     struct ocf_probe p = {.state = OCF_ACTIVE, .local = OCF_ACTIVE};
-    struct aws_session *aws = NULL;
+    struct aws_session *aws = nullptr;
     FAKE_INSTANCE ctx;
 
     f->mono_ms += after_s * MS_PER_S;
-    fake_instance_init(f, &ctx, NULL);
+    fake_instance_init(f, &ctx, nullptr);
     ctx.operation = operation;
     ctx.depth = depth;
     assert_int_equal(ocf_aws(&ctx, &aws, &p.why), 0);
@@ -276,7 +260,7 @@ route_preflight_eni_writes_nothing(void **state)
     for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         FAKE_INSTANCE ctx;
 
-        fake_instance_init(*state, &ctx, NULL);
+        fake_instance_init(*state, &ctx, nullptr);
         FAKE_SCRIPT(*state, cases[i].read, cases[i].dry_run);
         route_preflight_eni(&ctx, &disables, FAKE_ENI, cases[i].is_here);
         assert_int_equal(fake_instance_exit_code(&ctx), cases[i].exit_code);
@@ -285,7 +269,7 @@ route_preflight_eni_writes_nothing(void **state)
         static const struct fake_rule reads[] = {CHECK_IS("false"), CHECK_IS("true")};
         FAKE_INSTANCE ctx;
 
-        fake_instance_init(*state, &ctx, NULL);
+        fake_instance_init(*state, &ctx, nullptr);
         FAKE_SCRIPT(*state, reads[exit_code != 0]);
         route_preflight_eni(&ctx, &leaves, FAKE_ENI, false);
         assert_int_equal(fake_instance_exit_code(&ctx), exit_code);
@@ -306,5 +290,5 @@ main(void)
         FAKE_TEST(route_preflight_eni_writes_nothing),
     };
 
-    return cmocka_run_group_tests_name("routes", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("routes", tests, nullptr, nullptr);
 }

@@ -7,18 +7,17 @@
 static int
 read_with(const char *attrd_updater)
 {
-    OCF_SHARED_CONNECTIONS struct shared_connections shared = {0};
-    struct err e = {0};
+    OCF_SHARED_CONNECTIONS struct shared_connections shared = {};
+    struct err e = {};
 
     fake_program("attrd_updater", attrd_updater);
-    return shared_connections_read("vip", deadline_in(&clock_system, NULL, HOUR_MS, -1), &shared,
+    return shared_connections_read("vip", deadline_in(&clock_system, nullptr, HOUR_MS, -1), &shared,
                                    &e);
 }
 
 static void
-shared_connections_read_tells_no_answer_from_no_list(void **state)
+shared_connections_read_tells_no_answer_from_no_list(void **)
 {
-    (void)state;
     assert_int_equal(read_with("exit 78"), 0);            /* no such attribute */
     assert_int_equal(read_with("exit 102"), -ERR_SYSTEM); /* not connected */
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "tests/fake_instance.h"
 
+#include "ocf/client.h"
 #include "vip/vip.h"
 
 #include <net/if.h>
@@ -15,12 +16,11 @@ static char told[1024]; /* what was written to stderr */
 
 /* Once, for all tests: addresses of a network namespace of the test's own. */
 static int
-isolate(void **state)
+isolate(void **)
 {
     struct ifreq lo = {.ifr_name = FAKE_LINK, .ifr_flags = IFF_UP | IFF_RUNNING};
     int fd = -1;
 
-    (void)state;
     isolated = harness_unshare(CLONE_NEWNET);
     fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
     isolated = isolated && fd >= 0 && ioctl(fd, SIOCSIFFLAGS, &lo) == 0;
@@ -42,8 +42,8 @@ static int
 prefix_len(const char *text)
 {
     struct addr a = address(text);
-    struct netif_hit hit = {0};
-    struct err e = {0};
+    struct netif_hit hit = {};
+    struct err e = {};
 
     assert_uint_in_range(netif_has_addr(&a, 0, &hit, &e), 0, 1);
     return hit.prefix_len;
@@ -60,11 +60,11 @@ static int
 remove_all(struct fake *f, struct vip_params *v)
 {
     struct fake_instance_stderr caught;
-    struct err e = {0};
+    struct err e = {};
     FAKE_INSTANCE ctx;
     int rc = 0;
 
-    fake_instance_init(f, &ctx, NULL);
+    fake_instance_init(f, &ctx, nullptr);
     ctx.operation = OCF_OP_STOP;
     fake_instance_stderr_begin(&caught);
     rc = vip_remove(&ctx, v, &e);
@@ -78,13 +78,13 @@ vip_remove_takes_off_what_a_start_put_there(void **state)
 {
     struct vip_params v = vip_of(VIP, "2001:db8::10");
     struct netif_link lo;
-    struct err e = {0};
+    struct err e = {};
     FAKE_INSTANCE ctx;
 
     if (!isolated) {
         skip_because("cannot create a network namespace");
     }
-    fake_instance_init(*state, &ctx, NULL);
+    fake_instance_init(*state, &ctx, nullptr);
     assert_int_equal(netif_by_name(FAKE_LINK, &lo, &e), 0);
     assert_int_equal(vip_assign(&ctx, &v, &lo, &e), 0);
     assert_int_equal(prefix_len(VIP), 32);
@@ -101,13 +101,13 @@ vip_remove_leaves_an_address_of_the_node(void **state)
     struct vip_params v = vip_of(OWN, VIP);
     struct addr vip = address(VIP);
     struct netif_link lo;
-    struct err e = {0};
+    struct err e = {};
 
     if (!isolated) {
         skip_because("cannot create a network namespace");
     }
     assert_int_equal(netif_by_name(FAKE_LINK, &lo, &e), 0);
-    assert_int_equal(netif_add_addr(&vip, lo.index, NULL, &e), 0);
+    assert_int_equal(netif_add_addr(&vip, lo.index, nullptr, &e), 0);
     assert_int_equal(remove_all(*state, &v), 0);
     assert_int_equal(prefix_len(OWN), 8);
     assert_int_equal(prefix_len(VIP), 0);
@@ -122,14 +122,14 @@ vip_remove_takes_off_what_a_start_has_taken_over(void **state)
 {
     struct vip_params v = vip_of(OWN, VIP);
     struct netif_link lo;
-    struct err e = {0};
+    struct err e = {};
     FAKE_INSTANCE ctx;
 
     if (!isolated) {
         skip_because("cannot create a network namespace");
     }
     FAKE_SCRIPT(*state, IMDS_GIVES_TOKEN, IMDS_GIVES(FAKE_MACS "local-ipv4s", "10.0.2.10"));
-    fake_instance_init(*state, &ctx, NULL);
+    fake_instance_init(*state, &ctx, nullptr);
     assert_int_equal(netif_by_name(FAKE_LINK, &lo, &e), 0);
     assert_int_equal(vip_assign(&ctx, &v, &lo, &e), 0);
     assert_int_equal(remove_all(*state, &v), 0);
@@ -144,14 +144,14 @@ vip_assign_refuses_the_address_of_the_node(void **state)
 {
     struct vip_params v = vip_of(VIP, OWN);
     struct netif_link lo;
-    struct err e = {0};
+    struct err e = {};
     FAKE_INSTANCE ctx;
 
     if (!isolated) {
         skip_because("cannot create a network namespace");
     }
     FAKE_SCRIPT(*state, IMDS_GIVES_TOKEN, IMDS_GIVES(FAKE_MACS "local-ipv4s", OWN));
-    fake_instance_init(*state, &ctx, NULL);
+    fake_instance_init(*state, &ctx, nullptr);
     assert_int_equal(netif_by_name(FAKE_LINK, &lo, &e), 0);
     assert_int_equal(vip_assign(&ctx, &v, &lo, &e), -ERR_PARAM_LOCAL);
     assert_string_equal(e.text,
@@ -169,8 +169,8 @@ vip_preflight_says_where_each_address_lies(void **state)
     const struct instance_nic nic = {
         .link = {.mac = FAKE_MAC}, .vpc_id = FAKE_VPC, .subnet_id = FAKE_SUBNET};
     struct fake_instance_stderr caught;
-    struct ec2_instance *instance = NULL;
-    struct err e = {0};
+    struct ec2_instance *instance = nullptr;
+    struct err e = {};
     FAKE_INSTANCE ctx;
 
     FAKE_SCRIPT(
@@ -180,7 +180,7 @@ vip_preflight_says_where_each_address_lies(void **state)
          .status = 200,
          .answer = "10.9.0.0/16\n10.0.1.0/24",
          .times = 2});
-    fake_instance_init(*state, &ctx, NULL);
+    fake_instance_init(*state, &ctx, nullptr);
     assert_int_equal(ocf_ec2_instance(&ctx, &instance, &e), 0);
     fake_instance_stderr_begin(&caught);
     vip_preflight(&ctx, &v, &nic, VIP_INSIDE_SUBNET);
@@ -206,7 +206,7 @@ a_failed_lookup_in_the_kernel_is_not_taken_for_no_fault(void **state)
     int rc = 0;
     FAKE_INSTANCE ctx;
 
-    fake_instance_init(*state, &ctx, NULL);
+    fake_instance_init(*state, &ctx, nullptr);
     assert_int_equal(getrlimit(RLIMIT_NOFILE, &before), 0);
     fake_instance_stderr_begin(&caught);
     rc = setrlimit(RLIMIT_NOFILE, &(struct rlimit){0, before.rlim_max});
@@ -235,5 +235,5 @@ main(void)
         FAKE_TEST(a_failed_lookup_in_the_kernel_is_not_taken_for_no_fault),
     };
 
-    return cmocka_run_group_tests_name("vip", tests, isolate, NULL);
+    return cmocka_run_group_tests_name("vip", tests, isolate, nullptr);
 }

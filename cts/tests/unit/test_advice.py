@@ -25,7 +25,16 @@ def lines(pattern: re.Pattern[str], files: str) -> list[str]:
 
 @pytest.mark.parametrize(
     "files",
-    ["*.md", "docs/**/*.md", "common/check/catalogue/*", "common/check/*.c", "agents/ocf-aws/*"],
+    [
+        "*.md",
+        "docs/**/*.md",
+        "common/findings/catalogue/*",
+        "common/check/*.c",
+        "common/findings/*.c",
+        "common/cluster/failed_operation.c",
+        "agents/ocf-aws/*.*",
+        "agents/ocf-aws/*/*.[ch]",
+    ],
 )
 def test_text_names_no_internal_command(files: str) -> None:
     assert lines(INTERNAL, files) == []

@@ -22,7 +22,7 @@ SOURCES = {
     if path.parent.name != "tests"
 }
 
-# The values of each attribute; None if it may be missing. See common/check/catalogue.h.
+# The values of each attribute; None if it may be missing. See common/findings/catalogue.h.
 ATTRIBUTES = {
     "scope": {"resource", "node", "fencing", "cluster"},
     "severity": set(SEVERITIES),
@@ -123,7 +123,7 @@ def entry_faults(entry: ET.Element) -> Iterator[str]:
 
 
 def test_pages_are_current() -> None:
-    """After a change in common/check/catalogue, run `make generated`."""
+    """After a change in common/findings/catalogue, run `make generated`."""
     pages = findings_page.outputs()
     assert [path for path, text in pages.items() if path.read_text() != text] == []
 

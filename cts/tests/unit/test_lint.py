@@ -30,9 +30,14 @@ def messages(check, name: str, text: str) -> list[str]:
         ("common/aws/http.h", "#include <curl/multi.h>", "only http.c "),
         ("agents/x/x.c", "#include <crm/common/util.h>", "no file may include <crm/common/util.h>"),
         ("common/ocf/x.h", "#include <crm/common/results.h>", "no header may include <crm/"),
-        ("agents/x/x.c", '#include "../y/y.h"', '"../y/y.h" is in no layer'),
-        ("common/aws/ec2.c", '#include "call.h"', '"call.h" is in no layer'),
-        ("common/novel.c", "", "C source must be in common/LAYER/ or agents/AGENT/"),
+        ("agents/x/x.c", '#include "../y/y.h"', 'agents/x/ must not include "../y/y.h"'),
+        ("common/aws/ec2.c", '#include "call.h"', 'common/aws/ must not include "call.h"'),
+        ("common/ocf/x.c", '#include "check/report.h"', "common/ocf/ must not include"),
+        ("common/check/x.c", '#include "verdict/rules.h"', "common/check/ must not include"),
+        ("agents/x/x.c", '#include "verdict/rules.h"', "agents/x/ must not include"),
+        ("agents/ocf-aws/verdict/x.c", '#include "status/views.h"', "agents/ocf-aws/verdict/ must"),
+        ("agents/ocf-aws/novel/x.c", "", "C source must be in"),
+        ("common/novel.c", "", "C source must be in a layer of common/ or in agents/AGENT/"),
         ("common/novel/x.c", "", "C source must be in"),
     ],
 )
@@ -86,6 +91,17 @@ def test_layers_have_no_cycle(above: str) -> None:
             for user, used in both
         ]
         assert (found == [[], []]) == (above == below)
+
+
+def test_layers_circle_of_modules_is_found() -> None:
+    """A source and its header count as one, so the circle need not be one of headers."""
+    files = {
+        "common/aws/a.c": '#include "aws/a.h"\n#include "aws/b.h"\n',
+        "common/aws/b.h": '#include "aws/c.h"\n',
+    }
+    assert not list(layers.check(files))
+    (found,) = layers.check({**files, "common/aws/c.c": '#include "aws/a.h"\n'})
+    assert "common/aws/a -> common/aws/b" in found.message
 
 
 @pytest.mark.parametrize("name", sorted([*banned.BANNED, *banned.PARSERS]))

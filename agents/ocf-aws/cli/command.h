@@ -1,0 +1,65 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#ifndef OCF_AWS_COMMAND_H
+#define OCF_AWS_COMMAND_H
+
+#include "cli/terminal.h"
+#include "findings/services.h"
+
+/* A command of `ocf-aws`. Its row gives the help, the options that it accepts, and its function. */
+
+/*
+ * The exit codes are those of monitoring plug-ins. A command that changes something ends with OK
+ * if it is done, WARNING if it has refused and changed nothing, CRITICAL if it has begun and not
+ * finished, and UNKNOWN after a wrong call or if it cannot ask the cluster.
+ */
+enum status { STATUS_OK, STATUS_WARNING, STATUS_CRITICAL, STATUS_UNKNOWN };
+
+enum option_id {
+    OPTION_VERBOSE,
+    OPTION_BRIEF,
+    OPTION_JSON,
+    OPTION_PROMETHEUS,
+    OPTION_FROM,
+    OPTION_REPAIRED,
+    OPTION_SCRIPT_OUTPUT,
+    OPTION_TO,
+    OPTION_ALL,
+    OPTION_DRY_RUN,
+    OPTION_TIMEOUT,
+    OPTION_FORCE,
+    OPTION_YES,
+    OPTION_SECRET,
+    OPTION_TEST,
+    OPTION_HELP,
+    OPTION_VERSION,
+    N_OPTIONS,
+};
+
+#define TAKES(option) (1U << OPTION_##option)
+
+struct call {
+    const char *argument;          /* NULL if there is none */
+    const char *option[N_OPTIONS]; /* NULL if it is not given, "" if it has no value */
+};
+
+struct command {
+    const char *name;
+    /* For the help, by language. One in brackets is optional; NULL if the command takes none. */
+    const char *argument[2];
+    const char *summary[2]; /* NULL for a command that only programs call */
+    unsigned options;       /* TAKES(JSON) | ... */
+    enum status (*run)(struct terminal *t, const struct call *call);
+};
+
+/*! \brief Print the terminal's text, and then an error. Returns \p status. */
+enum status command_fail(struct terminal *t, enum status status, const char *format, ...)
+    OCF_PRINTF(3, 4);
+
+/* The same in the terminal's language. Both formats take the same arguments. */
+#define FAIL(t, status, english, japanese, ...)                                                    \
+    command_fail((t), (status), terminal_say((t), english, japanese) __VA_OPT__(, ) __VA_ARGS__)
+
+/*! \brief Print that the cluster has no such service, and which it has. Returns STATUS_UNKNOWN. */
+enum status command_no_service(struct terminal *t, const struct services *list, const char *name);
+
+#endif

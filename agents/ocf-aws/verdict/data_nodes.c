@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Report the nodes that have no copy of replicated data, or an unfinished one. */
+#include "cluster/resources.h"
+#include "verdict/rules.h"
+
+static bool
+is_listed(const char *list, const char *node)
+{
+    OCF_FREE char *copy = must_have(strdup(list));
+    char *rest = copy;
+
+    for (const char *word = nullptr; (word = strsep(&rest, " ")) != nullptr;) {
+        if (strcasecmp(word, node) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* docs/develop/replication.md says why two databases must not have a third vote. */
+static void
+check_votes(struct overview *o, const struct xml_node **nodes)
+{
+    const struct xml_node *db =
+        xml_select(o->cib->resources, "clone/primitive[@id='db'][@provider='ocf-aws']");
+
+    if (cib_is(db, "type", "pgsql") && o->snapshot->quorum.has_device) {
+        FINDING(&o->findings, "database-quorum-device", "resource", "db");
+    }
+    for (size_t i = 0; db != nullptr && nodes[i] != nullptr; i++) {
+        const char *node = cib_attribute(nodes[i], "uname");
+
+        if (!is_listed(resource_parameter(o->cib, db, "node_list", node), node)) {
+            FINDING(&o->findings, "database-third-node", "resource", "db", "added", node);
+        }
+    }
+}
+
+void
+data_nodes_check(struct overview *o)
+{
+    OCF_FREE const struct xml_node **nodes =
+        xml_select_all(o->cib->nodes, "node[not(@type='remote')]");
+    OCF_FREE const struct xml_node **unconfined = xml_select_all(
+        o->cib->resources, "clone[not(meta_attributes/*[@name='clone-max'])]/primitive"
+                           "[(@type='drbd' and @provider='ocf-aws' and ../../../nodes/node[3]) or "
+                           "(*/nvpair[@value='/srv/postgresql-bin'] and ../../../nodes/node[4])]");
+    OCF_FREE const struct xml_node **bars =
+        xml_select_all(o->cib->root, "constraints/*[@id=concat('db-unfinished-on-', @node)]");
+
+    check_votes(o, nodes);
+    for (size_t i = 0; unconfined[i] != nullptr; i++) {
+        FINDING(&o->findings, "data-not-confined", "resource", resource_id(unconfined[i]));
+    }
+    for (size_t i = 0; bars[i] != nullptr; i++) {
+        FINDING(&o->findings, "database-unfinished", "resource", "db", "node",
+                cib_attribute(bars[i], "node"));
+    }
+}

@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#ifndef OCF_AWS_FAILED_OPERATION_H
+#define OCF_AWS_FAILED_OPERATION_H
+
+#include "cluster/cib.h"
+
+/*
+ * XPath condition for the <lrm_rsc_op> of the last failure of a resource. Pacemaker also keeps a
+ * probe that has found the resource there, and a degraded result.
+ */
+#define OPERATION_IS_FAILURE                                                                       \
+    "(@id = concat(../@id, '_last_failure_0') and @rc-code != 190 and @rc-code != 191 and "        \
+    "(@operation != 'monitor' or @interval != 0 or (@rc-code != 0 and @rc-code != 7 and @rc-code " \
+    "!= 8)))"
+
+/*! \brief Return the exit reason of a failed <lrm_rsc_op>, or else the meaning of its result. */
+const char *failed_operation_reason(const struct xml_node *op);
+
+#endif

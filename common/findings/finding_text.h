@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#ifndef OCF_AWS_FINDING_TEXT_H
+#define OCF_AWS_FINDING_TEXT_H
+
+#include "base/message.h"
+#include "findings/finding.h"
+
+/* The texts of a finding, for people. No code reads them. */
+
+constexpr int FINDING_TEXT_MAX = 16384;
+
+/*!
+ * \brief Append the text of an element of the catalogue, such as "cause", with the finding's values
+ *
+ * A finding without values gives the general text, with NAME in place of each value.
+ */
+void finding_text(const struct finding *f, const char *element, enum language language,
+                  struct buf *ret);
+
+/*! \brief Append "CAUSE: COMMAND", or without a command "CAUSE; REMEDY", in English. */
+void finding_line(const struct finding *f, struct buf *ret);
+
+/*! \brief Write the longest form of that line that Pacemaker keeps as an exit reason. */
+void finding_reason(const struct finding *f, char ret[EXIT_REASON_MAX + 1]);
+
+typedef void finding_translator(enum language language, const char *message, struct buf *ret);
+
+/*! \brief Choose what appends the messages among the values. By default they stay English. */
+void finding_set_translator(finding_translator *add);
+
+/*! \brief Append a message of an agent by that translator. */
+void finding_add_message(enum language language, const char *message, struct buf *ret);
+
+/*! \brief Choose the day that counts as today, as for a saved cluster. The default is now. */
+void finding_set_today(int64_t at_s);
+
+/*! \brief Append a time as "16:37", or as "2027-01-21 16:37" unless it is today. */
+void finding_time_text(int64_t at_s, struct buf *ret);
+
+#endif
