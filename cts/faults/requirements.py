@@ -173,6 +173,8 @@ def _required_of_loss(agent: Agent, row: Row, loss: Loss, action: str) -> Requir
             ACTIONS[action].code_if_blocked,
             loss.no_repair_says if action == RELOAD else (),
         )
+    elif action == VALIDATE:
+        code, says = loss.start, loss.start_says
     elif is_affected:
         code = {PROBE: loss.probe_code, START: loss.start}.get(action, loss.code)
         says = loss.start_says if action == START else loss.says

@@ -66,6 +66,7 @@
   <finding id="state-unwritable" scope="resource" severity="error" exit="1">
     <cause>a start would fail: {error}</cause>
     <cause-ja>起動は失敗します: {error}</cause-ja>
+    <short>a start would fail: cannot write to {directory}; see ocf-aws check</short>
     <remedy>free inodes in {directory} (df -i), or make it writable for root alone; then run ocf-aws check</remedy>
     <remedy-ja>{directory} の inode を空ける (df -i)。または root だけが書き込める状態にする。その後 ocf-aws check を実行する</remedy-ja>
     <page>operate/monitoring.md#what-a-standby-checks</page>
