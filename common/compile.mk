@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # Compiles and links the C programs and their unit tests.
 
-CC      ?= cc
-AR      ?= ar
 CFLAGS  ?= -O2 -g
 WERROR  ?= $(if $(CI),-Werror)
 
@@ -12,6 +10,14 @@ PKGS      := libqb libcurl libcrypto json-c libxml-2.0 libmnl
 HEADER_PKGS := pacemaker
 
 STANDARD  := -std=gnu23
+# $(call knows_c23,COMMAND) is not empty if that compiler will do.
+knows_c23  = $(shell printf '\043include <stdckdint.h>\nconstexpr int n = 1;\n' | \
+             $1 $(STANDARD) -fsyntax-only -x c - >/dev/null 2>&1 && echo yes)
+# Some distributions install such a compiler beside an older cc. Expanded once, when it is needed.
+ifeq ($(origin CC),default)
+CC = $(eval CC := $(if $(call knows_c23,cc),cc,$(or $(shell command -v gcc-14 || command -v clang-19),cc)))$(CC)
+endif
+
 WARNINGS  := -Wall -Wextra -Wshadow -Wformat=2 -Wvla -Wstrict-prototypes -Wmissing-prototypes \
              -Wpointer-arith -Wwrite-strings -Wundef
 # Distributions choose a level of _FORTIFY_SOURCE themselves.
@@ -59,6 +65,8 @@ TEST_OBJ     := $(patsubst %.c,$(B)/obj/%.o,$(wildcard common/tests/*.c))
 all: $(PROGRAMS) $(DECIDE) $(ACCEPTS)
 
 $(B)/pkg-config: Makefile common/compile.mk
+	$(if $(call knows_c23,$(CC)),,$(error the compiler "$(CC)" does not know C23; install GCC 14, clang 19 \
+	    or a later one, and name it if necessary, as in: make CC=gcc-14))
 	@mkdir -p $(@D)
 	@for p in $(PKGS) $(HEADER_PKGS); do pkg-config --exists $$p || { \
 	    echo "missing: the development package of $$p (pkg-config finds no $$p.pc); run: make deps" >&2; \

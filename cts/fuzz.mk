@@ -14,7 +14,7 @@ FUZZ_ENGINE  := -fsanitize=fuzzer
 FUZZ_CHECKS  := -fsanitize=address,undefined -fno-sanitize-recover=undefined \
                 -fno-omit-frame-pointer -DFUZZING_BUILD_MODE_UNSAFE_FOR_PRODUCTION
 FUZZ_COUNTS  := -fprofile-instr-generate -fcoverage-mapping
-FUZZ_MAKE     = $(SUBMAKE) SANITIZE=1 CC=clang FUZZ="$(FUZZ_TARGETS)"
+FUZZ_MAKE     = $(SUBMAKE) SANITIZE=1 CC=clang-19 FUZZ="$(FUZZ_TARGETS)"
 
 .PHONY: fuzz fuzz-build fuzz-coverage fuzz-programs
 

@@ -15,7 +15,18 @@ Summary:        OCF resource agents that make Pacemaker clusters fail over on AW
 License:        GPL-2.0-or-later
 Source0:        %{name}-%{version}.tar.gz
 
-BuildRequires:  gcc
+# The sources are C23.
+%if 0%{?rhel} == 9
+BuildRequires:  gcc-toolset-14-gcc
+BuildRequires:  gcc-toolset-14-gcc-plugin-annobin
+%global compiler CC=/opt/rh/gcc-toolset-14/root/usr/bin/gcc
+%else
+%if 0%{?suse_version} == 1500
+BuildRequires:  gcc14
+%else
+BuildRequires:  gcc >= 14
+%endif
+%endif
 BuildRequires:  make
 BuildRequires:  pkgconfig
 BuildRequires:  pkgconfig(json-c) >= 0.13
@@ -56,16 +67,16 @@ All are native programs and need no AWS CLI.
 %autosetup
 
 %build
-%make_build CFLAGS="%{optflags}" LDFLAGS="%{?build_ldflags}" all man
+%make_build %{?compiler} CFLAGS="%{optflags}" LDFLAGS="%{?build_ldflags}" all man
 
 %install
-%make_install CFLAGS="%{optflags}" LDFLAGS="%{?build_ldflags}" PREFIX=%{_prefix} \
+%make_install %{?compiler} CFLAGS="%{optflags}" LDFLAGS="%{?build_ldflags}" PREFIX=%{_prefix} \
     OCF_ROOT=%{_prefix}/lib/ocf BINDIR=%{_bindir} SBINDIR=%{_sbindir} \
     MANDIR=%{_mandir} DOCDIR=%{_docdir}
 
 %check
 %if %{with check}
-%make_build CFLAGS="%{optflags}" LDFLAGS="%{?build_ldflags}" check-unit
+%make_build %{?compiler} CFLAGS="%{optflags}" LDFLAGS="%{?build_ldflags}" check-unit
 %endif
 
 %post

@@ -2,14 +2,7 @@
 /*
  * The operator's command: are clients served, and would a failover work now?
  *
- *   commands.h  lists the commands; looking.c has those that change nothing
- *   request.c   asks all nodes to check themselves
- *   *_view.c    show the overview that common/check has made
- *   terminal.c  language and colour
- *   translation.c  shows the English messages of the agents in Japanese, by ja.po
- *   masking.c   removes the secrets (secrets.c) from a report
- *   setup*.c    `ocf-aws setup`, which combines the parts (parts.c) to a plan (plan*.c)
- *   change*.c   what cluster.sh changes in the CIB
+ * This file reads the command line. docs/develop/architecture.md says what each folder does.
  */
 #include "base/process.h"
 #include "base/version.h"

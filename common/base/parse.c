@@ -3,6 +3,7 @@
 #include "base/parse.h"
 
 #include <errno.h>
+#include <stdckdint.h>
 #include <string.h>
 #include <strings.h>
 #include <time.h>
@@ -43,14 +44,15 @@ parse_duration(const char *text, uint64_t *ret_ms)
     } units[] = {{"", 1000},   {"s", 1000},    {"sec", 1000},  {"ms", 1},      {"msec", 1},
                  {"m", 60000}, {"min", 60000}, {"h", 3600000}, {"hr", 3600000}};
     uint64_t value = 0;
+    uint64_t us = 0; /* the result must leave room for calculations with it */
     const char *unit = parse_digits(text, &value);
 
     if (unit != nullptr && unit[strspn(unit, " ")] != '\0') {
         unit += strspn(unit, " ");
     }
     for (size_t i = 0; unit != nullptr && i < ARRAY_LEN(units); i++) {
-        if (strcasecmp(unit, units[i].name) == 0 && value <= UINT64_MAX / units[i].ms / 1000) {
-            *ret_ms = value * units[i].ms;
+        if (strcasecmp(unit, units[i].name) == 0 && !ckd_mul(&us, value, units[i].ms * 1000)) {
+            *ret_ms = us / 1000;
             return true;
         }
     }

@@ -53,7 +53,7 @@ void standby_ports_check(const struct service_check *x, struct findings *ret);
 void service_files_check(const struct service_check *x, struct findings *ret);
 
 /* What a node has found at a path. A state in upper case is of a path that a start surely needs. */
-enum file_state {
+enum file_state : char {
     FILE_USABLE = 'u',   /* a program, a configuration, or a directory that the start writes to */
     FILE_WRITABLE = 'w', /* it exists, but the service may have made it */
     FILE_OTHER = 'o',    /* the same, and its user cannot write to it */

@@ -12,8 +12,6 @@ from concurrent.futures import ThreadPoolExecutor
 
 def tidy(path: str, flags: list[str]) -> str:
     """Return clang-tidy's complaints about one file."""
-    # A separate process for each file, because clang 14 carries state from one file to the next
-    # (va_list).
     done = subprocess.run(
         ["clang-tidy-22", "--quiet", path, "--", *flags],
         capture_output=True,

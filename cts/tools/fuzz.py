@@ -162,9 +162,9 @@ def cover(programs: Path, names: list[str]) -> int:
             return 1
         profiles.append(profile)
     merged = programs / "all.profdata"
-    subprocess.run(["llvm-profdata", "merge", "-o", merged, *profiles], check=True)
+    subprocess.run(["llvm-profdata-19", "merge", "-o", merged, *profiles], check=True)
     objects = [str(programs / f"fuzz_{name}") for name in names]
-    command = ["llvm-cov", "export", "-summary-only", f"-instr-profile={merged}", objects[0]]
+    command = ["llvm-cov-19", "export", "-summary-only", f"-instr-profile={merged}", objects[0]]
     for other in objects[1:]:
         command += ["-object", other]
     exported = subprocess.run(command, check=True, capture_output=True, text=True, cwd=REPOSITORY)

@@ -45,7 +45,7 @@ def test_only_listed_failures_are_put_down_to_the_emulator(
 ) -> None:
     lines = [f"echo '[  FAILED  ] {name}'" for name in failing]
     program = script(tmp_path / "test_x", "\n".join([*lines, end]))
-    toolchain = Toolchain("", "", Path(), [], {}, ("env",), ("test_x/known", "test_y/*"))
+    toolchain = Toolchain((), "", "", Path(), [], {}, ("env",), ("test_x/known", "test_y/*"))
     count, _ = run_unit(toolchain, program)
     assert (count["failed"], count[EMULATED]) == (failed, emulated)
 
@@ -54,7 +54,7 @@ def test_library_of_the_host_is_refused(tmp_path: Path) -> None:
     program = Path("/usr/bin/make")
     (loader,) = re.findall(r"interpreter: (.+)\]", run("env", "LC_ALL=C", "readelf", "-l", program))
     with pytest.raises(PlatformError, match=r"make loads /.*, a library of the host"):
-        Toolchain("", "", Path(loader), [tmp_path], {}).require_own_libraries(program)
+        Toolchain((), "", "", Path(loader), [tmp_path], {}).require_own_libraries(program)
 
 
 def test_installation_is_repeated_after_a_failure_or_a_change(tmp_path: Path) -> None:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Debian's cross compiler for arm64, with the libraries of that architecture.
+"""clang as a cross compiler for arm64, with the libraries of that architecture.
 
 The libraries are unpacked and not installed: dpkg would have to bring the host's own libraries to
 the same versions.
@@ -73,7 +73,9 @@ def install(directory: Path) -> Toolchain:
     libraries = [root / "lib" / TRIPLET, root / "usr" / "lib" / TRIPLET]
     modules = [libraries[-1] / "pkgconfig", root / "usr" / "share" / "pkgconfig"]
     return Toolchain(
-        tools=f"{TRIPLET}-",
+        # The cross GCC of Debian 12 is too old, but clang needs its linker and its runtime.
+        cc=("clang-19", f"--target={TRIPLET}", "--gcc-toolchain=/usr"),
+        ar=f"{TRIPLET}-ar",
         cflags=f"-O2 --sysroot={root}",
         loader=next(root.glob(f"**/{TRIPLET}/ld-linux-aarch64.so.1")),
         libraries=libraries,

@@ -12,6 +12,8 @@ from lab.node import HOST_BUNDLES
 from tools.platforms.toolchain import PlatformError, Toolchain, install_once, run
 
 TRIPLET = "x86_64-conda-linux-gnu"
+# The oldest GCC that will do. Each of the distributions offers it.
+GCC = "14.3.0"
 # conda-forge lacks these libraries, so the host's are used: {name for pkg-config: headers}.
 OF_HOST = {"libqb": "qb", "libmnl": "libmnl"}
 # The host's libqb needs libsystemd, and libxml2's headers need zlib's. The host tests with cmocka 1.
@@ -22,7 +24,6 @@ COMMON = ["libsystemd0", "zlib", "cmocka=2.0.1"]
 class Distribution:
     """The versions that stand in for a distribution, and its level of _FORTIFY_SOURCE."""
 
-    gcc: str
     glibc: str
     openssl: str
     libcurl: str
@@ -33,7 +34,7 @@ class Distribution:
     @property
     def packages(self) -> list[str]:
         return [
-            f"gcc_impl_linux-64={self.gcc}",
+            f"gcc_impl_linux-64={GCC}",
             f"sysroot_linux-64={self.glibc}",
             f"openssl={self.openssl}",
             f"libcurl={self.libcurl}",
@@ -45,10 +46,10 @@ class Distribution:
 
 # docs/develop/testing.md says where these differ from the distributions' own versions.
 DISTRIBUTIONS = {
-    "rhel9": Distribution("11.4.0", "2.34", "3.5.1", "7.79.1", "0.15", "2.9.14", fortify=2),
-    "rhel10": Distribution("14.3.0", "2.39", "3.5.1", "8.12.1", "0.18", "2.12.5", fortify=3),
-    "sles15": Distribution("7.5.0", "2.39", "3.2.1", "8.6.0", "0.13.1", "2.10.3", fortify=2),
-    "ubuntu24": Distribution("13.3.0", "2.39", "3.2.0", "8.5.0", "0.17", "2.9.14", fortify=3),
+    "rhel9": Distribution("2.34", "3.5.1", "7.79.1", "0.15", "2.9.14", fortify=2),
+    "rhel10": Distribution("2.39", "3.5.1", "8.12.1", "0.18", "2.12.5", fortify=3),
+    "sles15": Distribution("2.39", "3.2.1", "8.6.0", "0.13.1", "2.10.3", fortify=2),
+    "ubuntu24": Distribution("2.39", "3.2.0", "8.5.0", "0.17", "2.9.14", fortify=3),
 }
 
 
@@ -100,7 +101,8 @@ def install(distribution: Distribution, directory: Path) -> Toolchain:
                 f"run this on Debian 12. {error}"
             ) from error
     return Toolchain(
-        tools=f"{prefix}/bin/{TRIPLET}-",
+        cc=(f"{prefix}/bin/{TRIPLET}-gcc",),
+        ar=f"{prefix}/bin/{TRIPLET}-ar",
         cflags=f"-O2 -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE={distribution.fortify}",
         loader=loader,
         libraries=libraries,

@@ -63,8 +63,8 @@ def install_once(directory: Path, packages: list[str], install: Callable[[], Non
 class Toolchain:
     """An installed compiler with its libraries."""
 
-    # The beginning of the commands gcc and ar, such as "aarch64-linux-gnu-".
-    tools: str
+    cc: tuple[str, ...]
+    ar: str
     cflags: str
     # The dynamic loader of glibc, and the directories of all libraries.
     loader: Path
@@ -86,8 +86,8 @@ class Toolchain:
         linker += [f"-rpath-link={search}"]
         settings = {
             "B": os.path.relpath(build, REPOSITORY),
-            "CC": f"{cache}{self.tools}gcc",
-            "AR": f"{self.tools}ar",
+            "CC": cache + " ".join(self.cc),
+            "AR": self.ar,
             "CFLAGS": self.cflags,
             "CPPFLAGS": "",
             "LDFLAGS": f"-Wl,{','.join(linker)}",
@@ -104,7 +104,7 @@ class Toolchain:
         # The first line is like "GNU C Library (GNU libc) stable release version 2.34."
         banner = run(*self.emulator, self.loader, self.loader.with_name("libc.so.6"))
         found = {
-            "gcc": run(f"{self.tools}gcc", "-dumpfullversion"),
+            "compiler": run(*self.cc, "-dumpversion"),
             "glibc": banner.splitlines()[0].split()[-1].rstrip("."),
         }
         for name, module in LIBRARIES.items():
