@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""aws.sh in the later life of a service: other options, a second service, a new node, an upgrade."""
+"""aws.sh in the later life of a service: other options, a second service, a new node."""
 
 import json
 import re
@@ -41,24 +41,6 @@ def fail_over(account):
 def form(account, *options):
     account.run("--terraform", *options)
     return account.operator.run(account.operator.desk, "sh", "-c", "cat web/terraform/*.tf")
-
-
-def set_up_by_last_release(account, options, name="web"):
-    """Return the security group."""
-    program = str(release.build(release.FOURTH) / "build/bin/ocf-aws")
-    account.write(options, name=name, program=program)
-    account.operator.run_aws(name)
-    (group,) = [key.split()[1] for key in matching(account, "group sg-", "ocf-aws-vpc-")]
-    return group
-
-
-def allow_outbound_ipv6(account):
-    """The group of the last release stays unless the nodes' own group allows as much."""
-    (key,) = matching(account, "interface-group", Ec2(account.lab).eni("n1"))
-    rule = {"IpProtocol": "-1", "Ipv6Ranges": [{"CidrIpv6": "::/0"}]}
-    account.call(
-        "ec2", "AuthorizeSecurityGroupEgress", GroupId=key.split()[-1], IpPermissions=[rule]
-    )
 
 
 def test_former_options_work_until_they_are_revoked(account):
@@ -145,100 +127,42 @@ def test_named_group_keeps_its_own_rules(account):
     assert account.state() == first
 
 
-def test_service_of_the_last_release_is_changed_and_removed(account):
-    allow_outbound_ipv6(account)
+def test_untagged_objects_are_spared(account):
+    """Version 0.3.0 has tagged nothing. Only the routes go, and only if they are named."""
     first, way = account.state(), f"--ip {VIP} --transit-gateway {{hub}} --clients 10.2.0.0/16"
-    set_up_by_last_release(account, way)
+    account.write(way, program=str(release.build(release.FOURTH) / "build/bin/ocf-aws"))
+    account.operator.run_aws("web")
     fail_over(account)
+    untagged = account.state()
     account.write(f"{way} --check-port 8081")
-    said = account.run("--revoke")
-    assert {line[0] for line in plan_of(said)} == {"+"}
-    account.run("--revoke", *offered(said))
-    assert not [c for c in account.changes(first) if "/8080" in c or "0.0.0.0/0" in c]
-    assert not matching(account, f"route {account.table('sandbox', 'sandbox')} {VIP}")
+    assert {line[0] for line in plan_of(account.run("--revoke"))} == {"+"}
     assert not routes_to(account, "n1")
-    account.run(*EVERYTHING, *offered(account.run(*EVERYTHING)))
-    assert account.state() == first
+    said = account.run(*EVERYTHING)
+    assert account.state() == untagged
+    account.run(*EVERYTHING, *offered(said))
+    assert not matching(account, "route ", f"{VIP}/32")
+    assert {"role", "policy", "group", "rule"} <= {c.split()[1] for c in account.changes(first)}
 
 
-def test_removal_of_a_service_of_the_last_release_keeps_fencing(account):
-    old = set_up_by_last_release(account, f"--ip {VIP}")
+def test_first_form_names_surplus_routes(account):
     account.write(f"--ip {VIP}")
-    # The old group is the only way of n1 to the API.
-    (closed,) = [key.split()[1] for key in matching(account, "group sg-", '"billing"')]
-    (found,) = account.call("ec2", "DescribeSecurityGroups", GroupIds=[closed])["SecurityGroups"]
-    if outbound := found["IpPermissionsEgress"]:
-        account.call("ec2", "RevokeSecurityGroupEgress", GroupId=closed, IpPermissions=outbound)
-    inner = [{"IpProtocol": "-1", "UserIdGroupPairs": [{"GroupId": closed}]}]
-    account.call("ec2", "AuthorizeSecurityGroupEgress", GroupId=closed, IpPermissions=inner)
-    groups = {"NetworkInterfaceId": Ec2(account.lab).eni("n1"), "Groups": [old, closed]}
-    account.call("ec2", "ModifyNetworkInterfaceAttribute", **groups)
-    said = account.run("--remove")
-    assert plan_of(said) == []
-    account.run("--remove", *offered(said))
-    assert not matching(account, f"{VIP}/32")
-    assert not matching(account, f"rule {old} in")
-    assert matching(account, f"rule {old} out")
-    assert not matching(account, "policy ocf-aws-", "ec2:ReplaceRoute")
-    assert matching(account, "policy ocf-aws-", "ec2:StopInstances")
-
-
-def test_nothing_of_a_second_service_of_the_last_release_is_offered(account):
-    allow_outbound_ipv6(account)
-    for name, address in (("web", VIP), ("shop", "10.1.0.11")):
-        set_up_by_last_release(account, f"--ip {address}", name)
-    account.write(f"--ip {VIP}")
-    _, ids = offered(account.run("--remove"))
-    assert f"{VIP}/32" in ids
-    assert "sg" not in ids
-    assert "10.1.0.11" not in ids
-
-
-def test_copy_of_a_cluster_is_not_offered_the_objects_of_the_original(account):
-    group = set_up_by_last_release(account, f"--ip {VIP}")
-    profile = {"Name": account.state()[f"group {group}"]["name"]}
-    copies = [account.lab.launch(like="n1", address=f"10.0.2.{host}") for host in (71, 72)]
-    for copy in copies:
-        account.call(
-            "ec2", "AssociateIamInstanceProfile", InstanceId=copy, IamInstanceProfile=profile
-        )
-        (found,) = account.call("ec2", "DescribeInstances", InstanceIds=[copy])["Reservations"]
-        eni = found["Instances"][0]["NetworkInterfaces"][0]["NetworkInterfaceId"]
-        account.call(
-            "ec2", "ModifyNetworkInterfaceAttribute", NetworkInterfaceId=eni, Groups=[group]
-        )
-    account.write(f"""--ip 10.1.0.77 --nodes a=10.0.2.71,b=10.0.2.72
-        --instances a={copies[0]},b={copies[1]}""")
-    assert "is shared with" in account.refusal()
-    assert not plan_of(account.run("--remove", "--adopt", f"{profile['Name']}-web"))
-
-
-def test_old_group_is_listed_beside_the_form_until_another_service_names_it(account):
-    allow_outbound_ipv6(account)
-    group = set_up_by_last_release(account, "--dns-name db.corp.example")
-    account.write("--dns-name db.corp.example")
+    account.run()
+    account.write(f"--ip {VIP} --clients 10.0.2.0/24")
+    account.run()
     said = account.run("--terraform", "--revoke")
-    assert f"delete-security-group --group-id {group}" in said
-    assert "ignore_tags" in said
-    account.write(f"--dns-name shop.corp.example --security-group {group}", name="shop")
-    account.run(name="shop")
-    assert "sg" not in offered(account.run("--remove"))[1]
+    assert f"delete-route --route-table-id {account.table('billing')}" in said
 
 
-@pytest.mark.parametrize("is_old", [False, True])
-def test_booth_stays_for_another_service(account, is_old):
+def test_booth_stays_for_another_service(account):
     booth, shop = "--booth-ip 10.1.1.10 --booth-peers 10.1.2.10", "--ticket --ip 10.1.0.11"
-    if is_old:
-        set_up_by_last_release(account, f"--ticket --ip {VIP} --booth-ip 10.1.1.10")
     account.write(f"--ticket --ip {VIP} {booth}")
-    if not is_old:
-        account.run()
-        account.write(shop, name="shop")
-        account.run(name="shop")
-        assert "may keep a ticket for shop" in account.refusal("--remove")
+    account.run()
+    account.write(shop, name="shop")
+    account.run(name="shop")
+    assert "may keep a ticket for shop" in account.refusal("--remove")
     account.write(f"{shop} {booth}", name="shop")
     account.run(name="shop")
-    account.run("--remove", *(offered(account.run("--remove")) if is_old else []))
+    account.run("--remove")
     assert not matching(account, f"{VIP}/32")
     assert matching(account, "route rtb-", "10.1.1.10/32")
     assert matching(account, " in udp/9929-9929 10.1.2.10/32")
@@ -270,28 +194,6 @@ def test_routes_stay_while_the_link_of_their_clients_is_down(account):
     said = account.refusal("--revoke")
     assert "if a link is down" in said
     assert "- route tgw-rtb-" in account.run("--revoke", "--dry-run", *offered(said))
-
-
-def test_first_form_names_surplus_routes_and_spares_rules_of_the_cluster(account):
-    allow_outbound_ipv6(account)
-    way = f"--ticket --ip {VIP} --booth-ip 10.1.1.10 --clients 10.0.2.0/24"
-    group = set_up_by_last_release(account, way)
-    rules = [
-        {"IpProtocol": "udp", "FromPort": low, "ToPort": high, "IpRanges": [{"CidrIp": peer}]}
-        for low, high, peer in ((9929, 9929, "10.9.0.0/16"), (5000, 6000, "10.0.0.0/16"))
-    ]
-    made = [
-        account.call("ec2", "AuthorizeSecurityGroupIngress", GroupId=group, IpPermissions=[rule])
-        for rule in rules
-    ]
-    account.write(way)
-    said = account.run("--terraform", "--revoke", "--adopt", f"{VIP}/32,10.1.1.10/32")
-    deletion = f"delete-route --route-table-id {account.table('billing')}"
-    assert said.index(deletion) < said.index("delete-role-policy")
-    (vital,) = re.findall(r"stays, because of ([^.]*)", said)
-    assert set(vital.split()) == {
-        one["SecurityGroupRules"][0]["SecurityGroupRuleId"] for one in made
-    }
 
 
 def test_form_has_the_targets_of_the_former_and_the_new_group(account):
@@ -394,7 +296,7 @@ def test_standby_site_knows_production_and_leaves_its_routes(agents):
         assert 'resource "aws_route"' in own
         assert "import {" not in own
 
-        # Version 0.3.0 has left no tags.
+        # Somebody has deleted the tags.
         for region in regions:
             for tag in control.aws(region, "ec2", "DescribeTags")["Tags"]:
                 if tag["Key"].startswith("ocf-aws-"):

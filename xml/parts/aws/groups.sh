@@ -3,13 +3,10 @@
 # Objects name a group as VPC/NAME, since a new one has no id yet. A rule is in|out,PROTOCOL,FROM,TO,NETWORK.
 #   groups  ID VPC NAME LABEL REGION
 #   rules   ID GROUP RULE DESCRIPTION
-#   exits   GROUP NETWORK      all outbound traffic is allowed
 # shellcheck disable=SC2030,SC2031 # subshells keep variables local
 
 read_groups() {
     fetch "SecurityGroups[].[['groups', GroupId, VpcId, GroupName, Tags[?Key=='ocf-aws:cluster'] | [0].Value, '$at'],
-        IpPermissionsEgress[?IpProtocol=='-1'].IpRanges[].['exits', '^', CidrIp],
-        IpPermissionsEgress[?IpProtocol=='-1'].Ipv6Ranges[].['exits', '^', CidrIpv6],
         [IpPermissions, IpPermissionsEgress][].UserIdGroupPairs[].['references', '^', GroupId]]" \
         ec2 describe-security-groups --filters "Name=vpc-id,Values=$(pick 1 homes _ "$at" | joined ,)"
 }
@@ -36,29 +33,7 @@ dependents_of() {
     for eni in $(pick 1 attached _ "$1"); do [ "$(pick 2 attached "$eni")" != "$1" ] || echo "$eni"; done
 }
 
-# rules_for GROUP PROTOCOL-PATTERN FROM TO: print ID PEER of the rules that open one of these ports.
-rules_for() {
-    rows rules _ "$1" | awk -v protocol="$2" -v from="$3" -v to="$4" '{ split($3, part, ",") }
-        part[2] ~ protocol && part[3] + 0 <= to + 0 && part[4] + 0 >= from + 0 { print $1, part[5] }'
-}
-
-# Print the rules of a group of version 0.3.0 on which the cluster itself may depend: those that somebody has added
-# for Corosync or booth, and outbound ones, unless a group that stays allows everything. Corosync and the API need those.
-vital_rules() {
-    rows rules _ "$1" | awk '$3 ~ /,sg-|^in,-1/ { print $1 }'
-    rules_for "$1" udp 5400 5412 | cut -d ' ' -f 1
-    [ -z "$ticket$booth_ip" ] || rules_for "$1" 'tcp|udp' 9929 9929 | while read -r id peer; do
-        is_inside "$peer" "$(words "$(pick 7 nodes) $remote_nodes $(value_of in:9929,udp/9929 "$service_rules")")" || echo "$id"
-    done
-    for eni in $(pick 1 attached _ "$1"); do
-        open=$(for group in $(pick 2 attached "$eni"); do among "$(pick 3 groups "$group")" "$old" || pick 2 exits "$group"; done)
-        rows rules _ "$1" | while read -r id _ rule _; do
-            case $rule in out,*:*) among ::/0 "$open" ;; out,*) among 0.0.0.0/0 "$open" ;; esac || echo "$id"
-        done
-    done
-}
-
-# find_group ID VPC/NAME OWNER: OWNER is "ours" for the cluster's group, ID for that of version 0.3.0, and "kept" for the user's.
+# find_group ID VPC/NAME OWNER: OWNER is "ours" for the cluster's group, and "kept" for the user's.
 find_group() (
     owner=$3 is_new=''
     read_rules "$1"
@@ -68,13 +43,11 @@ find_group() (
     else
         have closure "$2" - - kept
     fi
-    users=$(dependents_of "$1") sharers=$(strangers_in "$1" && services_of "${2#*/}" && other_users _ "rules:$1")
-    [ "$3" != "$1" ] || users="$users $sharers $(vital_rules "$1")"
-    users=$(words "$users" | joined ' ')
+    users=$(words "$(dependents_of "$1")" | joined ' ')
     [ -z "$users" ] || owner=kept
     [ -n "$is_new" ] || for id in $(pick 1 rules _ "$1"); do
         rule=$(pick 3 rules "$id") unmarked=kept
-        if is_adopted "$id"; then unmarked=ours; elif [ "$3" = "$1" ]; then unmarked=$(owner_of_old_rule "$id" "$rule" "$owner"); fi
+        ! is_adopted "$id" || unmarked=ours
         its=$(owner_by_mark "$id" rule "$unmarked")
         have rule "$2" "$rule" - "$its"
         # A rule that is dropped takes its mark with it.
@@ -83,12 +56,7 @@ find_group() (
         fi
         [ "$its" != kept ] || { owner=kept && users=${users:-rules that are not only for $name}; }
     done
-    if [ "$3" = "$1" ] && [ "$owner" = kept ]; then
-        if [ "$mode" = terraform ]; then remedy='delete it by hand'; else remedy='--adopt with its id deletes it'; fi
-        note "The security group $1 of version 0.3.0 stays, because of $users. If you know that nothing needs one of its rules, $remedy: $(rows rules _ "$1" | awk '{ print $1 " (" $3 ")" }' | joined ' ')"
-    elif [ "$mode $3 $owner" = 'remove ours kept' ]; then
-        note "The security group $1 stays, because of $users."
-    fi
+    [ "$mode $3 $owner" != 'remove ours kept' ] || note "The security group $1 stays, because of $users."
     have group "$2" - - "$owner"
     for eni in $(pick 1 attached _ "$1"); do
         its=$(owner_by_mark "$eni" "group:$1" "$owner")
@@ -98,15 +66,8 @@ find_group() (
     done
 )
 
-# owner_of_old_rule ID RULE OWNER-OF-GROUP: in a group that stays, offer only the rules for the ports of this service.
-# Other services and machines may use the same port, so offer none while the group has $sharers.
-owner_of_old_rule() {
-    own=$(for port in $ports; do echo "in,$(port_range "$port")"; done)
-    if [ "$3" = kept ] && [ -z "$sharers" ] && among "${2%,*}" "$own"; then echo "$1"; else echo "$3"; fi
-}
-
 find_groups() (
-    old=$(old_labels) named="$security_group $(recall rules)"
+    named="$security_group $(recall rules)"
     # The form has one file for the rules of all services.
     [ "$mode" != terraform ] || named="$named $(rows marks | sed -n "s/^[^ ]* rules:\([^ ]*\) $label:.*/\1/p")"
     rows groups | while read -r id network title tag at; do
@@ -114,8 +75,6 @@ find_groups() (
             find_group "$id" "$network/$title" ours
         elif among "$id" "$named"; then
             find_group "$id" "$network/$title" kept
-        elif among "$title" "$old"; then
-            find_group "$id" "$network/$title" "$id"
         fi
     done
 )

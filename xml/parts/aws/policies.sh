@@ -46,46 +46,16 @@ label_of_fencing() {
     done | sed -n 1p
 }
 
-# instances_of LABEL: print the existing instances that its policies name, directly or by an interface.
-instances_of() {
-    for id in $(rows granted | sed -n "s,^[^/]*/$1-[^ ]* ec2:[^|]*|[^|]*/\([a-z]*i-[0-9a-f]*\)|.*,\1,p" | sort -u); do
-        pick 1 instances "$id"
-        pick 1 instances "$(pick 2 interfaces "$id")"
-    done | sort -u
-}
-
-# Print the names that version 0.3.0 may have given to the cluster's group and role. Its policies begin with them.
-# A copy of a cluster has the group and the role of the original, so a name counts only if no other instance has a claim.
-old_labels() (
-    by_address=$(rows nodes | awk '{ gsub(/:/, "-", $7); print "ocf-aws-" substr($4 "-" $7, 1, 56) }')
-    by_group=$(for eni in $(pick 5 nodes); do
-        for group in $(pick 2 attached "$eni"); do pick 3 groups "$group" _ _ None; done
-    done | sed -n '/^ocf-aws-vpc-/p')
-    for old in $(words "$by_address $by_group"); do
-        named=$(instances_of "$old")
-        others=$(for id in $named; do has nodes _ _ "$id" || is_adopted "$id" || echo "$id"; done)
-        [ -n "$named" ] || among "$old" "$by_address" || others=$(for group in $(pick 1 groups _ _ "$old"); do strangers_in "$group"; done)
-        if [ -z "$others" ]; then
-            echo "$old"
-        elif [ "${named:-$others}" = "$others" ]; then
-            note "The objects $old* of version 0.3.0 stay, because they serve other machines: $(words "$others" | joined ' ')."
-        else
-            note "The objects $old* of version 0.3.0 stay, because they also serve other instances. If those are retired nodes: --adopt $(words "$others" | joined ,)"
-        fi
-    done
-)
-
-# services_of 'LABEL ...': print the other services that have a policy.
-services_of() {
-    for prefix in $1; do pick 2 policies | sed -n "s/^$prefix-//p"; done | awk -v own="$name" '$0 != own && $0 != "fence"' | sort -u
+# Print the other services that have a policy.
+services_with_policy() {
+    pick 2 policies | sed -n "s/^$label-//p" | awk -v own="$name" '$0 != own && $0 != "fence"' | sort -u
 }
 
 other_services() {
-    { services_of "$label $(old_labels)" && words "$(other_users _ node)" | sed -n "s/^$label://p"; } | sort -u | joined ' '
+    { services_with_policy && words "$(other_users _ node)" | sed -n "s/^$label://p"; } | sort -u | joined ' '
 }
 
 find_grants() (
-    old=$(old_labels | sed "s/\$/-$name/")
     rows policies | while read -r role policy; do
         case $policy in
         "$label-$name") owner=ours ;;
@@ -93,20 +63,12 @@ find_grants() (
             owner=kept
             if [ -n "$with_fencing" ] || { [ "$mode" != remove ] && [ -n "$stops_instances" ]; }; then owner=ours; fi
             ;;
-        *) if among "$policy" "$old"; then owner=$policy; else continue; fi ;;
+        *) continue ;;
         esac
         if [ "$owner" = ours ] && rows statements "$role/$policy" | grep -Eq ' (Deny|None) |%20'; then
             refuse "the policy $policy of the role $role has a statement that aws.sh would lose; move it to a policy of your own"
         fi
-        # This form has no policy for fencing that could replace the one of version 0.3.0.
-        if [ "$mode$stops_instances $owner" = "terraform $policy" ] && ! has policies "$role" "$label-fence"; then owner=kept; fi
-        for grant in $(pick 2 granted "$role/$policy"); do
-            have grant "$role/$policy" "$grant" - "$owner"
-            # Version 0.3.0 had fencing in the policy of the service.
-            if [ -z "$with_fencing" ] && is_adopted "$owner" && { [ "$mode" = remove ] || [ -z "$stops_instances" ]; }; then
-                case $grant in ec2:*Instance*\|*\|* | kms:*) want grant "$role/$label-fence" "$grant" ;; esac
-            fi
-        done
+        for grant in $(pick 2 granted "$role/$policy"); do have grant "$role/$policy" "$grant" - "$owner"; done
     done
 )
 

@@ -30,37 +30,29 @@ strangers_with() {
     done | joined ' '
 }
 
-# find_role NAME OWNER: a role and a profile of this name that aws.sh has made.
-find_role() (
-    owner=$2
-    read_role "$1"
-    if [ "$1" = "$label" ] && has roles "$1" && ! has roles "$1" _ _ "$label"; then
-        owner=$1
-        is_adopted "$1" || refuse "the role $1 lacks the tag ocf-aws:cluster=$label. If it is this cluster's: --adopt $1"
+# Find the role and the profile that aws.sh has made.
+find_roles() (
+    owner=ours
+    read_role "$label"
+    if has roles "$label" && ! has roles "$label" _ _ "$label"; then
+        owner=$label
+        is_adopted "$label" || refuse "the role $label lacks the tag ocf-aws:cluster=$label. If it is this cluster's: --adopt $label"
     fi
     if [ -z "$with_fencing" ]; then
         owner=kept
-    elif has roles "$1"; then
-        fetch "AttachedPolicies[].['managed', '$1', PolicyName]" iam list-attached-role-policies --role-name "$1"
-        users=$(words "$(strangers_with "$1") $(pick 2 managed "$1") $(pick 2 policies "$1") $(pick 1 profiles _ _ "$1")" |
-            while read -r user; do among "$user" "$1 $1-$name $label-$name $label-fence" || echo "$user"; done | joined ' ')
-        [ -z "$users" ] || { owner=kept && note "The role $1 stays, because of $users."; }
-        if [ "$1" != "$label" ] && is_adopted "$owner" && has policies "$1" "$1-$name" && ! is_adopted "$1-$name"; then
-            refuse "the role $1 cannot go without its policy: --adopt $1-$name"
-        fi
+    elif has roles "$label"; then
+        fetch "AttachedPolicies[].['managed', '$label', PolicyName]" iam list-attached-role-policies --role-name "$label"
+        users=$(words "$(strangers_with "$label") $(pick 2 managed "$label") $(pick 2 policies "$label") $(pick 1 profiles _ _ "$label")" |
+            while read -r user; do among "$user" "$label $label-$name $label-fence" || echo "$user"; done | joined ' ')
+        [ -z "$users" ] || { owner=kept && note "The role $label stays, because of $users."; }
     fi
-    ! has roles "$1" || have role "$1" - - "$owner"
-    ! has profiles "$1" || have profile "$1" - - "$owner"
-    ! has profiles "$1" _ "$1" || have membership "$1" - - "$owner"
+    ! has roles "$label" || have role "$label" - - "$owner"
+    ! has profiles "$label" || have profile "$label" - - "$owner"
+    ! has profiles "$label" _ "$label" || have membership "$label" - - "$owner"
     rows nodes | while read -r _ at instance _; do
-        [ "$(profile_of "$instance")" != "$1" ] || have association "$instance" "$1" - "$owner"
+        [ "$(profile_of "$instance")" != "$label" ] || have association "$instance" "$label" - "$owner"
     done
-)
-
-find_roles() (
-    find_role "$label" ours
     [ -n "$with_fencing" ] || exit 0
-    for old in $(old_labels); do find_role "$old" "$old"; done
     others=$(other_services)
     [ -z "$others" ] || refuse "the cluster still needs fencing for $others; leave out --with-fencing"
 )

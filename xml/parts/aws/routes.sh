@@ -93,7 +93,7 @@ find_forwarding() (
         if [ -z "$drops" ] || has marks _ "route:$destination" || is_shared_booth "$destination"; then continue; fi
         # The check does not concern a service that has never had routes.
         [ -n "$routed$transit_gateway_ip" ] || pick 4 present grant | grep -q '^ec2:ReplaceRoute|' || continue
-        users=$(services_of "$label $(old_labels)" | joined ' ')
+        users=$(services_with_policy | joined ' ')
         advice="If only $name had that address, this deletes its routes: --adopt $destination"
         [ -z "$users" ] || advice="Leave them while another service ($users) may have that address."
         note "Untagged routes lead $destination to the nodes, so the source/destination check stays off. $advice"
