@@ -46,7 +46,7 @@ def _move(trial: Trial) -> None:
 
 
 def _switch_over(trial: Trial) -> None:
-    """The command refuses SAP and a service with a preferred node, and earlier versions lack it."""
+    """The command refuses SAP and a service with a preferred node."""
     words = ("ocf-aws", "switchover", trial.service.name, "--to", trial.standby.name, "--force")
     code, said = trial.active.machine.call(
         faults.operate, *words, timeout_s=trial.cluster.timeout_s
@@ -215,19 +215,19 @@ def plan(
     cluster: Cluster, service: Service, fis_role: str | None, remote: Machine | None = None
 ) -> Iterator[Case]:
     """Yield the cases for a service, the least harmful first. `remote` is in another cluster."""
-    program = drill.program_of(cluster, service)
-    is_database = program == drill.DATABASE
+    data = drill.data_of(cluster, service)
+    is_database = data is not None and data.is_database
     # These cases would leave the service waiting for an operator.
-    manual = _FAILOVERS if program and not is_database else ()
+    manual = _FAILOVERS if data and not is_database else ()
     yields = is_database and any(one.on_fail == "stop" for one in service.resources)
     for case in _in_one_cluster(cluster, service, fis_role):
         is_manual = case.name in manual or (yields and case.name == "redirect")
         yield replace(case, obstacle=tr("only an operator fails over")) if is_manual else case
-    if program and drill.crosses_regions(service):
+    if data and drill.crosses_regions(service):
         title = tr("Planned move to the other region and back")
         promise = tr("Each region takes over with all data, and serves the clients.")
         lacking = tr("name a node there with --other-region") if is_database and not remote else ""
-        play = partial(drill.play, program, remote if is_database else None)
+        play = partial(drill.play, data.name, remote if is_database else None)
         yield Case("drill", title, promise, play, lacking)
 
 

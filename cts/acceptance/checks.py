@@ -42,25 +42,21 @@ def _health(cluster: Cluster, services: list[Service]) -> Result:
     return result
 
 
-def _ask(cluster: Cluster) -> list[dict[str, Any]] | None:
-    """Return the findings of `ocf-aws check`; None if no node has that command."""
-    found = None
+def _ask(cluster: Cluster) -> list[dict[str, Any]]:
+    """Return the findings of `ocf-aws check`."""
+    found = []
     for one in cluster.nodes.values():
         answer = one.machine.call(node.check, language.current, timeout_s=commands.TIMEOUT_S)
-        if answer is not None:
-            # On the last node, the earlier results are those that this loop has asked for.
-            found = [each for each in answer["findings"] if each["id"] != _EARLIER_RESULTS]
-            if not _UNASKED & {each["id"] for each in answer["findings"]}:
-                break
+        # On the last node, the earlier results are those that this loop has asked for.
+        found = [each for each in answer["findings"] if each["id"] != _EARLIER_RESULTS]
+        if not _UNASKED & {each["id"] for each in answer["findings"]}:
+            break
     return found
 
 
 def findings(cluster: Cluster) -> Result:
     result = Result("check", tr("ocf-aws check finds no problem"))
-    found = _ask(cluster)
-    if found is None:
-        result.skip(tr("not checked: the nodes lack the command ocf-aws; upgrade them"))
-    for finding in found or []:
+    for finding in _ask(cluster):
         subject = " ".join(filter(None, (finding["on"], finding["resource"])))
         parts = [finding["cause"], finding["remedy"], finding["command"]]
         text = (

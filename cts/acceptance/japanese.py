@@ -221,9 +221,6 @@ JAPANESE = {
     "Cases that were not selected: {names}": "選択されなかった試験項目: {names}",
     "incomplete ({verdict} as far as tested)": "未完了 (実施した範囲では{verdict})",
     "ocf-aws check finds no problem": "ocf-aws check で問題が見つからない",
-    "not checked: the nodes lack the command ocf-aws; upgrade them": (
-        "未確認: ノードに ocf-aws コマンドがありません。アップグレードしてください"
-    ),
     "No fence device names a wrong instance": "フェンスデバイスに誤ったインスタンスが指定されていない",
     "{device} takes {found} for {node}, whose instance is {instance}; correct its pcmk_host_map": (
         "{device} は {node} を {found} とみなしていますが、実際は {instance} です。pcmk_host_map を修正してください"

@@ -72,9 +72,8 @@ def run(options: argparse.Namespace, nodes: int, directory: Path) -> History:
             left = record.find_remains(cluster, ends)
             history = record.read(cluster, options.seed, began, records, ends, left)
             history = replace(history, audited=tuple(audit.violations()))
-            if not options.release:
-                told = record.read_told(cluster.lab, began, directory / "history.txt")
-                history = replace(history, told=told)
+            told = record.read_told(cluster.lab, began, directory / "history.txt")
+            history = replace(history, told=told)
         unsent = subscriber.violations(history.troubles)
         history = replace(history, audited=history.audited + unsent)
     history.save(directory / "history.json")

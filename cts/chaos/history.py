@@ -128,7 +128,7 @@ class History:
     second_level_s: float = 0.0
     resets: tuple[Reset, ...] = ()  # nodes that were reset by their watchdogs
     audited: tuple[str, ...] = ()  # the violations that harness.audit has found
-    # The history on each node at the end; empty in a run of an earlier release.
+    # The history on each node at the end.
     told: dict[str, tuple[Told, ...]] = dataclasses.field(default_factory=dict)
 
     @property

@@ -158,11 +158,7 @@ class Player:
     def _wait_without_alarm(self, before: str) -> None:
         """Wait until `ocf-aws status` is 0 on each node, without a check or a cleanup."""
         began, nodes = time.monotonic(), list(self._lab.topology.nodes)
-        # The releases up to 0.2.0 lack the command.
-        if (
-            self._over.is_set()
-            or self._lab.exec(nodes[0], "which", "ocf-aws", check=False).returncode
-        ):
+        if self._over.is_set():
             return
         try:
             for node in nodes:

@@ -235,11 +235,7 @@ def main() -> int:
     try:
         volume.require(list(volume.KINDS))
         options.output.mkdir(parents=True, exist_ok=True)
-        # Up to 0.2.0 the ready files were not built.
-        files = options.agents.with_name("scenarios")
-        if options.release and not files.is_dir():
-            files = options.agents.parents[1] / "xml" / "scenarios"
-        product = Product(files, options.agents)
+        product = Product(options.agents.with_name("scenarios"), options.agents)
         run = Run(options.nodes, product, options.output, options.names, options.release)
         say(f"stories {seeds[0]} to {seeds[-1]} on {options.nodes} nodes; logs in {options.output}")
         with multiprocessing.Pool(labs, _leave_interrupt_to_parent) as pool:

@@ -68,10 +68,7 @@ def set_up(lab: Lab, product: Product) -> None:
     """Create the databases and load the product's ready configuration."""
     # The first CIB of the lab has an older schema than that of a new cluster.
     lab.exec(next(iter(lab.topology.nodes)), "pcs", "cluster", "cib-upgrade")
-    if product.agents.with_name("libexec").is_dir():
-        postgresql.prepare(lab)
-    else:  # a release up to 0.2.0
-        postgresql.prepare_with_copies(lab, product.scenarios)
+    postgresql.prepare(lab)
     postgresql.load(lab, product.scenarios)
 
 

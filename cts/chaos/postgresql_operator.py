@@ -2,53 +2,38 @@
 """The operator who looks after a PostgreSQL cluster once its faults have ended.
 
 The operator does what docs/operate/postgresql.md says, and never gives a command
-that accepts the loss of commits. With an earlier release, these are the steps of its manual.
+that accepts the loss of commits.
 """
 
-import re
 import subprocess
 import time
 import xml.etree.ElementTree as ET
-from collections import Counter
 from collections.abc import Callable
 
-from harness.release import has_verbs
-from harness.replicated_postgresql import RESOURCE, healthy_active_node, promoted, script_of
+from harness.replicated_postgresql import RESOURCE, SCRIPT, healthy_active_node, promoted
 from lab import cluster
 from lab.handle import Lab
 from lab.state import LabError
 
-from chaos.postgresql_cluster import address, answer, is_idle, view
+from chaos.postgresql_cluster import answer, is_idle, view
 
 RECOVERY_S = 300
 # How long an idle cluster may leave something undone before the operator acts.
 _PATIENCE_S = 20
-_ADVICE_TO_COPY = re.compile("ocf-aws discard|standby ADDRESS-OF-THE-ACTIVE-NODE")
+_ADVICE_TO_COPY = "ocf-aws discard"
 _STREAMING = "SELECT application_name FROM pg_stat_replication WHERE state = 'streaming'"
-
-
-def _in_standby_mode(lab: Lab, node: str, *commands: list[str]) -> str:
-    """Run commands while the cluster keeps the database of a node stopped; returns their output."""
-    try:
-        lab.exec(node, "pcs", "node", "standby", node, "--wait=100")
-        return "".join(lab.exec(node, *command).stdout for command in commands)
-    finally:
-        lab.exec(node, "pcs", "node", "unstandby", node)
-        lab.exec(node, "pcs", "resource", "cleanup", RESOURCE)
 
 
 def make_standby(lab: Lab, node: str) -> str:
     """Repair the database of a node; returns what the script says. On the active one of two nodes,
     this is the planned move.
     """
-    return _in_standby_mode(lab, node, [script_of(lab, node), "rejoin"])
-
-
-def _copying(lab: Lab, node: str, active: str) -> list[list[str]]:
-    if has_verbs(lab, node):
-        return [["ocf-aws", "discard", RESOURCE, "--yes"]]
-    empty = ["find", "/srv/postgresql", "-mindepth", "1", "-delete"]
-    return [empty, [script_of(lab, node), "standby", address(lab, active)]]
+    try:
+        lab.exec(node, "pcs", "node", "standby", node, "--wait=100")
+        return str(lab.exec(node, SCRIPT, "rejoin").stdout)
+    finally:
+        lab.exec(node, "pcs", "node", "unstandby", node)
+        lab.exec(node, "pcs", "resource", "cleanup", RESOURCE)
 
 
 class Operator:
@@ -60,7 +45,6 @@ class Operator:
         self._last_active = last_active
         self._note = note
         self._since: dict[str, float] = {}  # when each symptom was first seen
-        self._repairs: Counter[str] = Counter()
         self.actions: list[str] = []
 
     def attend(self) -> bool:
@@ -128,12 +112,11 @@ class Operator:
 
     def _copy_if_advised(self, node: str, active: str | None, error: LabError) -> None:
         # A copy would hide a command that fails for no good reason.
-        if active is None or not _ADVICE_TO_COPY.search(str(error)):
+        if active is None or _ADVICE_TO_COPY not in str(error):
             raise error
         self._note(f"operator: {error}")
         self._act(f"copy the database to {node}")
-        for command in _copying(self._lab, node, active):
-            self._lab.exec(node, *command, timeout_s=RECOVERY_S)
+        self._lab.exec(node, "ocf-aws", "discard", RESOURCE, "--yes", timeout_s=RECOVERY_S)
 
     def _end_planned_work(self, asked: str, status: ET.Element) -> bool:
         """End maintenance mode and standby mode; returns whether there was any."""
@@ -151,26 +134,11 @@ class Operator:
 
     def _repair(self, node: str, active: str) -> None:
         """Make a node a standby, and copy the database if that does not help."""
-        if not has_verbs(self._lab, node):
-            self._repair_in_standby_mode(node, active)
-            return
         self._act(f"rejoin on {node}")
         try:
             self._lab.exec(node, "ocf-aws", "rejoin", RESOURCE, timeout_s=RECOVERY_S)
         except LabError as error:
             self._copy_if_advised(node, active, error)
-
-    def _repair_in_standby_mode(self, node: str, active: str) -> None:
-        self._repairs[node] += 1
-        if self._repairs[node] % 2:
-            self._act(f"rejoin on {node}")
-            said = make_standby(self._lab, node)
-            self._note(said.strip())
-            if "is not repaired" not in said:
-                return
-            self._repairs[node] += 1
-        self._act(f"copy the database to {node}")
-        _in_standby_mode(self._lab, node, *_copying(self._lab, node, active))
 
     def _resume(self) -> None:
         """Ask for the promotion of a database, which the script refuses if it may lack commits."""
@@ -179,10 +147,7 @@ class Operator:
         last = self._last_active()
         for node in sorted(self._nodes, key=lambda node: node != last):
             self._act(f"resume on {node}")
-            resume = ["ocf-aws", "resume", RESOURCE]
-            if not has_verbs(self._lab, node):
-                resume = [script_of(self._lab, node), "resume"]
-            done = self._lab.exec(node, *resume, check=False)
+            done = self._lab.exec(node, "ocf-aws", "resume", RESOURCE, check=False)
             if done.returncode == 0:
                 return
             self._note(done.stderr.strip())

@@ -7,7 +7,7 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from harness import release, remote_database, status, verbs
+from harness import remote_database, status, verbs
 from harness.audit import Audit
 from harness.remote_database import Site, System
 from harness.replicated_postgresql import SCRIPT, Commit, sql
@@ -43,8 +43,6 @@ class Player:
         self._system, self._lab, self._note = system, system.lab, note
         self._sites = sorted((system.tokyo, system.osaka), key=lambda one: not one.active())
         self._wait_served()
-        has_verbs = release.has_verbs(self._lab, self._sites[0].nodes[0])
-        self._command = "ocf-aws {} db" if has_verbs else SCRIPT + " {}"
         self._began, self._audit = time.monotonic(), Audit(self._lab)
         self._given_up = {one.number for one in self._commits(0)} - self._stored()
         self._snapshots: dict[str, str] = {}
@@ -115,7 +113,7 @@ class Player:
                     running[0], "take-over", step.kind is Kind.KILLED_AFTER_GRANT
                 )
             case _:
-                command = self._command.format(step.kind.value)
+                command = f"ocf-aws {step.kind.value} db"
                 return any(self._run(site, node, command)[0] for node in running)
         return True
 

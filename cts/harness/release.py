@@ -132,8 +132,3 @@ def cover(lab: Lab, node: str, build: Path) -> None:
 def uncover(lab: Lab, node: str) -> None:
     """Upgrade a node to the present programs."""
     lab.exec(node, "umount", "--lazy", *_PLACES.values())
-
-
-def has_verbs(lab: Lab, node: str) -> bool:
-    """Return whether ocf-aws has the commands that change a cluster, which 0.3.0 lacks."""
-    return "take-over" in lab.exec(node, "sh", "-c", "ocf-aws --help || true").stdout

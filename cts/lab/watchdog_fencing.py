@@ -35,8 +35,8 @@ class WatchdogFencing:
     agents: Path | None = None
 
     def ready_configuration(self, name: str) -> ET.Element:
-        """Read a file from the build of the agents. Up to 0.2.0 a build has no such files, so the
-        present build stands in. Raises LabError if that lacks the file too.
+        """Read a file from the build of the agents. A directory with nothing but agents has no such
+        files, so the present build stands in. Raises LabError if that lacks the file too.
         """
         for build in (self.agents.parent, BUILD) if self.agents else (BUILD,):
             if (file := build / "scenarios" / name).exists():

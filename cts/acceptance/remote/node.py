@@ -12,7 +12,6 @@ from acceptance.remote import processes, status
 from acceptance.remote.commands import Failed, attempt, read, run
 
 _LOCAL = ("127.", "[::1]", "169.254.", "[fd00:ec2:", "[::ffff:127.")
-_NOT_FOUND = 127
 
 
 def crm_mon() -> Optional[str]:
@@ -101,12 +100,10 @@ def listeners(resources: List[processes.Resource]) -> List[Dict[str, Any]]:
     return found
 
 
-def check(language: str) -> Optional[Dict[str, Any]]:
-    """Return the answer of `ocf-aws check`; None on a node of 0.2.0, which lacks the command."""
+def check(language: str) -> Dict[str, Any]:
+    """Return the answer of `ocf-aws check`."""
     locale = "ja_JP.UTF-8" if language == "ja" else "C"
-    code, output = attempt("env", "LC_ALL=" + locale, "ocf-aws", "check", "--json")
-    if code == _NOT_FOUND:
-        return None
+    _, output = attempt("env", "LC_ALL=" + locale, "ocf-aws", "check", "--json")
     try:
         return json.loads(output)
     except ValueError:

@@ -6,7 +6,6 @@ import json
 import os
 import re
 import shlex
-import shutil
 import subprocess
 import sys
 import urllib.request
@@ -408,12 +407,6 @@ def test_verdict_is_that_of_ocf_aws(record, verdict, calls, tmp_path, monkeypatc
         subprocess.run(tmp_path / "ocf-aws", capture_output=True, check=False).stdout
     )
     assert len(result.notes) == sum(each["severity"] != "ok" for each in found["findings"])
-
-
-def test_nodes_without_ocf_aws_have_not_passed(tmp_path, monkeypatch):
-    (tmp_path / "env").symlink_to(shutil.which("env"))
-    monkeypatch.setattr(commands, "_PATH", str(tmp_path))
-    assert checks.findings(cluster_of()).verdict == Verdict.SKIPPED
 
 
 def test_failure_of_ocf_aws_ends_the_test(tmp_path, monkeypatch):
