@@ -8,39 +8,35 @@ LIBEXEC   += $(addprefix $(B)/libexec/,postgresql-query postgresql-closed postgr
 # The agents of the provider ocf-aws, which wrap other agents and programs.
 WRAPPERS  := $(B)/provider/pgsql $(B)/provider/pgsqlms $(B)/provider/remote-copy $(B)/provider/drbd
 WRAPPERS  += $(B)/provider/Filesystem
-# The same programs for operators who copy them to /srv and edit them.
-COPIES    := $(addprefix $(B)/scenarios/,postgresql-node.sh postgresql-two-nodes-psql.sh \
-             postgresql-two-nodes-alert.sh postgresql-rejoin.conf watchdog-node.sh)
 READY     := $(patsubst xml/%,$(B)/%,$(wildcard xml/scenarios/*))
 
-all: $(LIBEXEC) $(WRAPPERS) $(COPIES) $(READY) $(B)/scenarios.made
+all: $(LIBEXEC) $(WRAPPERS) $(READY) $(B)/scenarios.made
 
 HOOKS             := agents/postgresql/hooks
 postgresql_parts   = $(patsubst %,agents/postgresql/%.sh,$1)
-POSTGRESQL_SHARED := state say base common dialogue access commands/set-up facts/positions commands/rejoin facts/cluster \
+POSTGRESQL_BASICS := state say base common dialogue access commands/set-up facts/positions commands/rejoin facts/cluster \
                      facts/attributes facts/claims facts/volumes facts/restore facts/promotions hooks/guard \
-                     commands/save-wal hooks/lock hooks/spare-wal commands/copy commands/resume commands
+                     commands/save-wal hooks/lock hooks/spare-wal commands/copy commands/resume
 
-POSTGRESQL_SET_UP := commands/replace commands/import commands/prepare commands/switchover commands/migrate \
+POSTGRESQL_SET_UP := commands/replace commands/import commands/prepare commands/migrate \
                      commands/secure commands/repair-role commands/plan commands/standby commands/confine \
                      commands/repair
 
 POSTGRESQL_REGIONS := facts/regions facts/heartbeat facts/databases facts/clients facts/instances hooks/serve \
                       hooks/watch hooks/passive commands/take-over commands/release commands/discard
 
-$(B)/libexec/postgresql: $(call postgresql_parts,head $(POSTGRESQL_SHARED) $(POSTGRESQL_SET_UP) \
+$(B)/libexec/postgresql: $(call postgresql_parts,head $(POSTGRESQL_BASICS) $(POSTGRESQL_SET_UP) \
                          $(POSTGRESQL_REGIONS) main)
-$(B)/scenarios/postgresql-node.sh: $(call postgresql_parts,copy-head $(POSTGRESQL_SHARED) copy-main)
-$(B)/libexec/postgresql-psql $(B)/scenarios/postgresql-two-nodes-psql.sh: $(B)/joined/postgresql-psql
-$(B)/libexec/postgresql-alert $(B)/scenarios/postgresql-two-nodes-alert.sh: $(B)/joined/postgresql-alert
-$(B)/libexec/postgresql-rejoin.conf $(B)/scenarios/postgresql-rejoin.conf: $(HOOKS)/postgresql-rejoin.conf
+$(B)/libexec/postgresql-psql: $(B)/joined/postgresql-psql
+$(B)/libexec/postgresql-alert: $(B)/joined/postgresql-alert
+$(B)/libexec/postgresql-rejoin.conf: $(HOOKS)/postgresql-rejoin.conf
 $(B)/libexec/postgresql-query $(B)/libexec/postgresql-closed: $(B)/libexec/%: $(B)/joined/%
 $(B)/libexec/postgresql-reserve.conf: $(HOOKS)/postgresql-reserve.conf
 $(B)/libexec/ocf-shellfuncs: $(HOOKS)/ocf-shellfuncs
 $(B)/provider/pgsql $(B)/provider/pgsqlms: $(B)/provider/%: $(HOOKS)/%
 $(B)/provider/remote-copy: agents/remote-copy/remote-copy
 $(B)/provider/Filesystem: agents/volume/Filesystem
-$(B)/libexec/watchdog $(B)/scenarios/watchdog-node.sh: agents/watchdog/watchdog
+$(B)/libexec/watchdog: agents/watchdog/watchdog
 $(B)/libexec/import: agents/import/import
 $(B)/libexec/mirror: $(B)/joined/mirror
 $(B)/provider/drbd: $(B)/joined/drbd
@@ -60,15 +56,11 @@ $(B)/joined/%: agents/drbd/% agents/drbd/restore.sh $(call postgresql_parts,fact
 	@mkdir -p $(@D)
 	$(INSERT_PARTS)
 
-$(COPIES): EDITS := -e '/ocf-aws.postgresql-/!s|/usr/libexec/ocf-aws/postgresql\>|/srv/postgresql-node.sh|' \
-                    -e 's|ocf-aws resume db|/srv/postgresql-node.sh resume|' \
-                    -e 's|^psql=.*|psql=/usr/lib/postgresql/15/bin/psql|'
-
 # Join the sources, and keep the licence line of the first one. A cluster may be running the old file.
-$(LIBEXEC) $(WRAPPERS) $(COPIES):
+$(LIBEXEC) $(WRAPPERS):
 	@mkdir -p $(@D)
 	$(QUIET) GEN $@
-	sed -e '3,$$s/^# SPDX-.*//' $(EDITS) $^ >$@.new
+	sed -e '3,$$s/^# SPDX-.*//' $^ >$@.new
 	if head -n 1 $< | grep -q '^#!'; then chmod 755 $@.new; else chmod 644 $@.new; fi
 	@mv -f $@.new $@
 
@@ -79,12 +71,12 @@ $(READY): $(B)/%: xml/%
 
 # The ready configurations. A cross build gives the EMULATOR that runs its programs. They are renamed into
 # place, because a test may be reading the old ones. Files that only an earlier build had are removed.
-$(B)/scenarios.made: xml/make-examples $(B)/bin/$(COMMAND) $(B)/libexec/watchdog $(COPIES) $(READY) \
+$(B)/scenarios.made: xml/make-examples $(B)/bin/$(COMMAND) $(B)/libexec/watchdog $(READY) \
                      xml/scenarios/.
 	$(QUIET) GEN $(B)/scenarios
 	set -e; new=$$(mktemp -d $@.XXXXXX); trap 'rm -r $$new' EXIT; \
 	xml/make-examples $$new $(EMULATOR) $(B)/bin/$(COMMAND); \
-	for f in $(filter-out $(COPIES) $(READY),$(wildcard $(B)/scenarios/*)); do \
+	for f in $(filter-out $(READY),$(wildcard $(B)/scenarios/*)); do \
 	    [ -e "$$new/$${f##*/}" ] || rm -f "$$f"; done; \
 	mv -f $$new/* $(B)/scenarios
 	@touch $@

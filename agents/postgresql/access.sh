@@ -8,7 +8,6 @@ rule_for_agent='local    all                   postgres    peer'
 
 # The certificate is never verified, so no date matters. The channel binding of SCRAM proves instead that
 # the other end of the TLS connection knows the password. libpq would use certificates in ~/.postgresql.
-# shellcheck disable=SC2034 # the copy for /srv has no regions
 tls_options='sslmode=require channel_binding=require sslrootcert=/nonexistent sslcert=/nonexistent'
 # This file in the data directory says that all nodes offer TLS. It is copied with pg_hba.conf.
 tls_required=ocf-aws-tls-required

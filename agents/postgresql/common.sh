@@ -81,12 +81,7 @@ sync_set_up() {
     sync --file-system "$data" "$own" /etc/systemd/system
 }
 
-# Prints the command that a message recommends. ocf-aws takes the resource db for its service, and does not
-# operate a copy of this program in /srv.
+# Prints the command that a message recommends. ocf-aws takes the resource db for its service.
 verb() {
-    case ${libexec-}:$1 in
-    :discard) echo "$0 standby ADDRESS-OF-THE-ACTIVE-NODE (first empty $data and any tablespaces)" ;;
-    :*) echo "$0 $1" ;;
-    *) echo "ocf-aws $1 ${OCF_AWS_SERVICE:-db}" ;;
-    esac
+    echo "ocf-aws $1 ${OCF_AWS_SERVICE:-db}"
 }

@@ -1,18 +1,12 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # --- main -----------------------------------------------------------------------------------------
 
-# ocf:ocf-aws:pgsql works with each version of resource-agents.
-check_agent() {
-    return 0
-}
-
 help() {
     cat <<E
 usage: $0 COMMAND
 
   prepare                  on each node: create, import or copy the database
   hand-over                then on the first node: stop the database, for the cluster to start
-  switchover [NODE]        on the active node: make another node the active one
   rejoin                   repair the stopped database of this node; runs before the cluster starts
   standby ADDRESS          copy the active database into the empty data directory
   resume [--force]         promote this database if none is; --force gives up commits that it lacks
@@ -35,6 +29,13 @@ E
 usage() {
     help >&2
     exit 2
+}
+
+require_known_agent() {
+    case $agent in
+    pgsqlms | pgsql) ;;
+    *) fail "agent=$agent is not supported; allowed are pgsqlms and pgsql" ;;
+    esac
 }
 
 # read_settings [FILE]
@@ -69,6 +70,13 @@ read_password() {
     esac
 }
 
+copy_from() {
+    address=${1:?"the address of a running database is missing"}
+    write_own_settings
+    copy_database "$address"
+    sync_set_up
+}
+
 resume_and_wait() {
     has_quorum || unchanged "The cluster does not run on this node, or has no quorum. See: ocf-aws status" \
         --ja "このノードのクラスターは、動いていないか、クォーラムがありません。ocf-aws status を確認してください"
@@ -90,12 +98,12 @@ case $#:${1-} in
     help
     exit 0
     ;;
-1:prepare | 1:hand-over | [12]:switchover | 1:rejoin | 2:standby | [12]:resume | 1:migrate | [34]:copy-data) ;;
+1:prepare | 1:hand-over | 1:rejoin | 2:standby | [12]:resume | 1:migrate | [34]:copy-data) ;;
 1:repair | 1:secure | 2:reserve-socket | 1:is-restored | 1:check-role | 1:check-password | 1:missing-programs | 1:repair-role) ;;
 1:release | 1:take-over | 1:discard | 1:may-serve) ;;
 2:release | 2:take-over) [ "$2" = --force ] || usage ;;
 3:plan | 4:can-import | 1:can-hand-over) ;;
-1:first | 1:stop | 1:guard | 1:is-new | 1:begin | 1:probe | 1:watch | 1:unwatch) ;;
+1:guard | 1:is-new | 1:begin | 1:probe | 1:watch | 1:unwatch) ;;
 *) usage ;;
 esac
 [ "$(id -u)" = 0 ] || fail "Run $0 as root." --ja "$0 は root で実行してください。"
@@ -104,7 +112,7 @@ if is_verb; then
     case $1 in rejoin | discard) set -- make-standby "$1" ;; esac
 fi
 case $1 in can-import | copy-data | migrate | repair | reserve-socket) ;; plan) read_settings "$2" ;; *) read_settings ;; esac
-case $1 in prepare | secure | can-hand-over | hand-over | first | standby | make-standby | discard | repair-role) read_password ;; esac
+case $1 in prepare | secure | can-hand-over | hand-over | standby | make-standby | discard | repair-role) read_password ;; esac
 case $1 in
 release | take-over | discard | is-new | begin | may-serve | probe | watch | unwatch)
     [ -n "$remote" ] || fail "$1 is for two regions, but $settings has no remote=." \
@@ -128,9 +136,9 @@ plan) plan "$3" ;;
 can-import) can_import "$2" "$3" "$4" ;;
 can-hand-over) can_hand_over ;;
 hand-over) hand_over ;;
-switchover) switchover "${2-}" ;;
 migrate) migrate ;;
 repair) repair ;;
+standby) copy_from "$2" ;;
 make-standby) make_standby "$2" ;;
 resume) if is_verb; then resume_and_wait "${2-}"; else resume "${2-}"; fi ;;
 secure) secure ;;
@@ -151,5 +159,5 @@ probe) probe ;;
 watch) watch ;;
 unwatch) unwatch ;;
 rejoin) rejoin_before_cluster 2>&1 ;; # corosync.service of Debian discards standard error
-*) run_command "$@" ;;
+guard) guard ;;
 esac

@@ -56,3 +56,9 @@ class Node:
 def inside(script: str) -> str:
     """Give a script the functions of the program, whose commands would first ask the cluster."""
     return f"{_FUNCTIONS}\n{script}"
+
+
+# Creates and starts a database. Unlike `prepare`, this needs no cluster.
+CREATE = inside(
+    "write_own_settings; create_database; accept_volumes; start_database ''; create_replicator"
+)

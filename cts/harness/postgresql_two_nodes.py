@@ -18,7 +18,6 @@ from harness.replicated_postgresql import (
     CLONE,
     FAULTS,
     RESOURCE,
-    SCRIPT,
     SETTLE_S,
     Fault,
     active_node,
@@ -181,7 +180,7 @@ def _stop_processes(lab: Lab, node: str, pids: str) -> None:
 
 
 def switch_over(lab: Lab, active: str, others: list[str]) -> None:
-    lab.exec(active, SCRIPT, "switchover", others[0], timeout_s=SETTLE_S)
+    lab.exec(active, "ocf-aws", "switchover", RESOURCE, "--to", others[0], timeout_s=SETTLE_S)
 
 
 def _move_by_standby(lab: Lab, active: str, others: list[str]) -> None:

@@ -40,7 +40,7 @@ _NO_REPLICATION = """table ip no_replication {
 
 # --- the set-up ----------------------------------------------------------------------------------
 
-# The set-up from the templates, without `ocf-aws setup`, must keep working.
+# The set-up from the templates, without `ocf-aws setup`.
 _CREATE_DISK = (
     """\
 parted --script /dev/nvme1n1 mklabel gpt mkpart check 1MiB 33MiB mkpart drbd 33MiB 100%

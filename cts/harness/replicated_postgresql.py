@@ -39,23 +39,6 @@ SCRIPT = "/usr/libexec/ocf-aws/postgresql"
 ALERT = "/usr/libexec/ocf-aws/postgresql-alert"
 SETTINGS = "/etc/ocf-aws/postgresql.conf"
 PASSWORD_FILE = "/etc/ocf-aws/postgresql.password"
-# The scripts as operators copied them up to 0.2.0.
-COPY = "/srv/postgresql-node.sh"
-_HELPER_COPIES = ("/srv/postgresql-two-nodes-alert.sh", "/srv/postgresql-two-nodes-psql.sh")
-_DROP_IN = "/etc/systemd/system/corosync.service.d/postgresql.conf"
-_CORRECT_OCF_FUNCTIONS = """
-sed -i 's/crm_attribute -p /crm_attribute --promotion /' /usr/lib/ocf/lib/heartbeat/ocf-shellfuncs
-"""
-# The nodes share the host's /usr, so each mounts a copy of the functions that an operator corrects.
-# Its drop-in file runs before that of the database.
-_OWN_OCF_FUNCTIONS = """
-cp -a /usr/lib/ocf/lib/heartbeat /srv/ocf-functions
-mount="mount --bind /srv/ocf-functions /usr/lib/ocf/lib/heartbeat"
-$mount
-mkdir -p /etc/systemd/system/corosync.service.d
-printf '[Service]\\nExecStartPre=%s\\n' "$mount" \\
-    >/etc/systemd/system/corosync.service.d/ocf-functions.conf
-"""
 _CLIENT = "host={} dbname=postgres user=app password=app target_session_attrs=read-write"
 # The pause and the patience of a client that does not take all of a machine's processor.
 _ON_MACHINES = ["0.5", "15"]
@@ -136,13 +119,14 @@ def prepare(lab: Lab, password: str = "password-of-the-lab", **settings: str) ->
 def configure(lab: Lab, node: str, password: str = "password-of-the-lab", **settings: str) -> None:
     """Write the settings and the password of a node. Arguments replace the lab's settings."""
     usual = {"network": "10.0.0.0/16", "active": VIP, "programs": postgresql_version.programs()}
-    pairs = (usual | _settings_for_nodes(lab) | settings).items()
+    pairs = (usual | settings_for_nodes(lab) | settings).items()
     text = "".join(f"{name}={shlex.quote(value)}\n" for name, value in pairs)
-    _write(lab, node, SETTINGS, "644", text)
-    _write(lab, node, PASSWORD_FILE, "600", f"{password}\n")
+    install_text(lab, node, SETTINGS, "644", text)
+    install_text(lab, node, PASSWORD_FILE, "600", f"{password}\n")
 
 
-def _settings_for_nodes(lab: Lab) -> dict[str, str]:
+def settings_for_nodes(lab: Lab) -> dict[str, str]:
+    """Return the settings that follow from the nodes of a lab."""
     nodes = lab.topology.nodes
     return {
         "agent": "pgsql" if len(nodes) == 2 else "pgsqlms",
@@ -150,53 +134,12 @@ def _settings_for_nodes(lab: Lab) -> dict[str, str]:
     }
 
 
-def prepare_with_copies(lab: Lab, files: Path = SCENARIOS) -> None:
-    """Create the databases as the manual of 0.2.0 says, with the scripts of a directory."""
-    first, *others = lab.topology.nodes
-    for node in lab.topology.nodes:
-        install_copies(lab, node, files)
-        if len(others) == 1:
-            mount_own_ocf_functions(lab, node)
-            lab.exec(node, "sh", "-ec", _CORRECT_OCF_FUNCTIONS)
-    lab.exec(first, COPY, "first")
-    create_table(lab, first)
-    for node in others:
-        lab.exec(node, COPY, "standby", lab.topology.nodes[first].enis[0].ip)
-    lab.exec(first, COPY, "stop")
-
-
-def install_copies(lab: Lab, node: str, files: Path = SCENARIOS) -> None:
-    """Copy the scripts of a directory to /srv of a node, with the settings for the lab's nodes."""
-    for target in _HELPER_COPIES if len(lab.topology.nodes) == 2 else ():
-        _write(lab, node, target, "755", _template(files / Path(target).name))
-    lines = _template(files / Path(COPY).name).splitlines()
-    for name, value in _settings_for_nodes(lab).items():
-        (index,) = (index for index, line in enumerate(lines) if line.startswith(f"{name}="))
-        lines[index] = f"{name}={shlex.quote(value)}"
-    _write(lab, node, COPY, "700", "\n".join(lines) + "\n")
-    _write(lab, node, _DROP_IN, "644", (files / "postgresql-rejoin.conf").read_text())
-
-
-def _template(file: Path) -> str:
-    return postgresql_version.adapted(file.read_text())
-
-
-def script_of(lab: Lab, node: str) -> str:
-    """Return the path of the program that a node uses: its copy, or else the installed one."""
-    return COPY if lab.exec(node, "test", "-e", COPY, check=False).returncode == 0 else SCRIPT
-
-
-def _write(lab: Lab, node: str, target: str, mode: str, text: str) -> None:
+def install_text(lab: Lab, node: str, target: str, mode: str, text: str) -> None:
     """Install a text as a file. The nodes do not see the host's temporary files."""
     command = (
         'printf %s "$1" >/run/new-file; install -D -m "$2" /run/new-file "$3"; rm /run/new-file'
     )
     lab.exec(node, "sh", "-ec", command, "sh", text, mode, target)
-
-
-def mount_own_ocf_functions(lab: Lab, node: str) -> None:
-    """Let a node change the shell functions of resource-agents without changing the host's."""
-    lab.exec(node, "sh", "-ec", _OWN_OCF_FUNCTIONS)
 
 
 def create_table(lab: Lab, node: str) -> None:
@@ -206,7 +149,7 @@ def create_table(lab: Lab, node: str) -> None:
 
 def load(lab: Lab, files: Path = SCENARIOS) -> None:
     """Load the ready configuration for the lab's nodes, and wait until all databases replicate."""
-    text = _template(files / f"{scenario(lab)}.xml")
+    text = postgresql_version.adapted((files / f"{scenario(lab)}.xml").read_text())
     own: dict[str, str] = {}
     for number, (name, node) in enumerate(lab.topology.nodes.items(), 1):
         own |= {f"n{number}": name, f"10.0.{2 * number}.10": node.enis[0].ip}

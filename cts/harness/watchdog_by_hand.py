@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The released commands that set up a watchdog without `ocf-aws setup`. They must go on working."""
+"""The commands that set up a watchdog from the templates, without `ocf-aws setup`."""
 
 WEB_SERVER = """\
 systemctl disable --now nginx

@@ -318,7 +318,6 @@ rejoin() {
     fi
     # The cluster must start here in any case, because the other node may be waiting for this one. Within
     # a condition the shell would ignore errors, so the repair is a process of its own.
-    check_agent || true
     rejoin_pgsql &
     wait $! || say "the database is not repaired, and does not start on this node" \
         --ja "データベースを修復できなかったため、このノードでは起動しません"

@@ -120,7 +120,6 @@ write_own_settings() {
         fail "nodes=\"$nodes\" has $count nodes, but agent=pgsql needs exactly two"
     [ "$agent" = pgsql ] || [ "$count" -ge 3 ] ||
         fail "nodes=\"$nodes\" has $count nodes, but agent=pgsqlms needs three; use agent=pgsql for two"
-    check_agent
     ! is_running || fail "A database is running in $data. Stop it first."
     make_directory "$data"
     make_directory "$own"

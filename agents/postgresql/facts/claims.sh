@@ -8,7 +8,7 @@ own_claim() {
 }
 
 # Given the name of this node, sets $other to the other one if it has a db-position, $theirs to that value,
-# $theirs_record and $theirs_restored. A node with version 0.3.0 does not say whether it was restored.
+# $theirs_record and $theirs_restored.
 read_other_claim() {
     _claims=$(values "$attr_position") || exit
     _claim=$(echo "$_claims" | awk -v node="$1" 'tolower($1) != tolower(node)')

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # --- what the databases of two regions say of themselves ------------------------------------------
-# decide/descriptions.h has the format of a description. The queries also work with nodes of version 0.3.0.
+# decide/descriptions.h has the format of a description.
 
 patience='connect_timeout=4 tcp_user_timeout=5000 keepalives_idle=2 keepalives_interval=1'
 

@@ -181,16 +181,8 @@ def test_all_machines_have_the_ready_file_and_one_key(lab: Lab) -> None:
 def test_pcs_commands_create_the_ready_configuration(lab: Lab, cluster: str) -> None:
     """The script and the files have the same result."""
     node = CLUSTERS[cluster]
-    files = [lab.files.node(node) / "etc-booth" / path.name for path in (CONFIGURATION, KEY)]
-    ready = [file.read_bytes() for file in files]
-    for file in files:
-        file.unlink()
-    multi_region.make_by_pcs(lab, SCENARIO, cluster, node=node)
+    multi_region.make_by_pcs(lab, f"{SCENARIO}-{cluster}", node=node)
     assert multi_region.of_cluster(lab, node) == multi_region.of_file(f"{SCENARIO}-{cluster}")
-    assert meaning(files[0].read_text()) == meaning(ready[0].decode())
-    # booth restarts with the common key.
-    for file, content in zip(files, ready, strict=True):
-        file.write_bytes(content)
     lab.exec(node, "crm_resource", "--wait")
     lab.exec(node, "pcs", "resource", "restart", "booth")
 

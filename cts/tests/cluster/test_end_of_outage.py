@@ -28,7 +28,6 @@ ADDRESS = """
   </instance_attributes>
   <meta_attributes id="{0}-meta">
     <nvpair id="{0}-expiry" name="failure-timeout" value="{2}"/>
-    <nvpair id="{0}-former" name="aws-clear-degraded" value="true"/>
   </meta_attributes>
   <operations>
     <op id="{0}-start" name="start" interval="0" timeout="180s"/>

@@ -156,7 +156,7 @@ def test_planned_move(cluster: Cluster, watch: Watch) -> None:
 def test_switchover_without_aws(cluster: Cluster, watch: Watch) -> None:
     """The service returns while AWS is still down. The load balancer's probe needs no AWS."""
     lab, first = cluster.lab, watch.active
-    command = ["ocf-aws", "switchover-unchecked", GROUP, "--to", watch.other(first)]
+    command = ["ocf-aws", "switchover", GROUP, "--to", watch.other(first), "--force"]
     for api in ("ec2", "route53"):
         lab.fault(api, "refuse")
     try:

@@ -6,7 +6,7 @@ import shlex
 import pytest
 from harness import release
 from harness.lab_names import lab_name
-from harness.postgresql_alone import Node, inside
+from harness.postgresql_alone import CREATE, Node, inside
 from harness.replicated_postgresql import SCRIPT, SETTINGS, configure
 from harness.steps import steps
 from lab.handle import Lab
@@ -165,7 +165,7 @@ def test_node_without_pg_waldump_gets_no_database(nodes):
 
 def test_role_that_a_dump_has_changed_is_noticed_and_repaired(nodes):
     node = nodes[0]
-    node.sh(f"{SCRIPT} first")
+    node.sh(CREATE)
     for change in (
         "ALTER ROLE replicator PASSWORD 'of-another-cluster'",
         "ALTER ROLE replicator NOREPLICATION",

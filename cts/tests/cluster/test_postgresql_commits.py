@@ -319,7 +319,7 @@ def test_operator_names_the_copy_after_all_volumes_were_replaced(agents: Path, n
         lab.exec(members[0], SCRIPT, "resume", "--force")
         assert cluster.check() == cluster.roles()[0] == members[0]
         wait_restored(lab, members[1], "no")
-        lab.exec(members[0], SCRIPT, "switchover", timeout_s=SETTLE_S)
+        lab.exec(members[0], "ocf-aws", "switchover", "db", timeout_s=SETTLE_S)
         assert cluster.check() != members[0]
 
 
@@ -344,7 +344,11 @@ def test_standby_with_a_restored_tablespace_is_not_relied_on(agents: Path, nodes
         lab.exec(active, "pcs", "node", "unstandby", standby)
         cluster.roles()
         wait_restored(lab, standby, "yes")
-        assert "was restored" in lab.exec(active, SCRIPT, "switchover", standby, check=False).stderr
+        move = ["ocf-aws", "switchover", "db", "--to", standby]
+        refused = lab.exec(active, *move, check=False, timeout_s=SETTLE_S)
+        assert (
+            refused.returncode == 1 and "has a restored volume" in refused.stdout + refused.stderr
+        )
         said = lab.exec(active, "ocf-aws", "check", check=False, timeout_s=SETTLE_S).stdout
         assert "has a restored volume" in said and "would work" not in said
         lab.exec(standby, "rm", record)

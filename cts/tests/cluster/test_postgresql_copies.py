@@ -1,23 +1,21 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Scripts for PostgreSQL that an operator has copied to /srv, and the way to the installed programs."""
 
-import re
+import shlex
 from pathlib import Path
 
 import pytest
 from harness import manual, release, status
 from harness.clusters import failures
 from harness.lab_names import lab_name
-from harness.multi_region import SCENARIOS
-from harness.postgresql_two_nodes import switch_over
+from harness.postgresql_version import adapted
 from harness.replicated_postgresql import (
-    COPY,
     PASSWORD_FILE,
     SCRIPT,
-    install_copies,
+    create_table,
+    install_text,
     load,
-    mount_own_ocf_functions,
-    prepare_with_copies,
+    settings_for_nodes,
     sql,
     three_zones,
     wait_healthy,
@@ -33,7 +31,22 @@ FILES = [
     "postgresql-two-nodes-alert.sh",
     "postgresql-two-nodes-psql.sh",
 ]
-FUNCTIONS = "/usr/lib/ocf/lib/heartbeat/ocf-shellfuncs"
+COPY = "/srv/postgresql-node.sh"
+_HELPER_COPIES = ("/srv/postgresql-two-nodes-alert.sh", "/srv/postgresql-two-nodes-psql.sh")
+_DROP_IN = "/etc/systemd/system/corosync.service.d/postgresql.conf"
+_CORRECT_OCF_FUNCTIONS = """
+sed -i 's/crm_attribute -p /crm_attribute --promotion /' /usr/lib/ocf/lib/heartbeat/ocf-shellfuncs
+"""
+# The nodes share the host's /usr, so each mounts a copy of the functions that an operator corrects.
+# Its drop-in file runs before that of the database.
+_OWN_OCF_FUNCTIONS = """
+cp -a /usr/lib/ocf/lib/heartbeat /srv/ocf-functions
+mount="mount --bind /srv/ocf-functions /usr/lib/ocf/lib/heartbeat"
+$mount
+mkdir -p /etc/systemd/system/corosync.service.d
+printf '[Service]\\nExecStartPre=%s\\n' "$mount" \\
+    >/etc/systemd/system/corosync.service.d/ocf-functions.conf
+"""
 
 
 @pytest.fixture
@@ -42,6 +55,32 @@ def released(tmp_path: Path) -> Path:
     for name in FILES:
         (tmp_path / name).write_text(release.file(release.THIRD, f"xml/scenarios/{name}") or "")
     return tmp_path
+
+
+def prepare_with_copies(lab: Lab, files: Path) -> None:
+    """Create the databases as the manual of 0.2.0 says, with the scripts of a directory."""
+    first, *others = lab.topology.nodes
+    for node in lab.topology.nodes:
+        install_copies(lab, node, files)
+        if len(others) == 1:
+            lab.exec(node, "sh", "-ec", _OWN_OCF_FUNCTIONS + _CORRECT_OCF_FUNCTIONS)
+    lab.exec(first, COPY, "first")
+    create_table(lab, first)
+    for node in others:
+        lab.exec(node, COPY, "standby", lab.topology.nodes[first].enis[0].ip)
+    lab.exec(first, COPY, "stop")
+
+
+def install_copies(lab: Lab, node: str, files: Path) -> None:
+    """Copy the scripts of a directory to /srv of a node, with the settings for the lab's nodes."""
+    for target in _HELPER_COPIES if len(lab.topology.nodes) == 2 else ():
+        install_text(lab, node, target, "755", adapted((files / Path(target).name).read_text()))
+    lines = adapted((files / Path(COPY).name).read_text()).splitlines()
+    for name, value in settings_for_nodes(lab).items():
+        (index,) = (index for index, line in enumerate(lines) if line.startswith(f"{name}="))
+        lines[index] = f"{name}={shlex.quote(value)}"
+    install_text(lab, node, COPY, "700", "\n".join(lines) + "\n")
+    install_text(lab, node, _DROP_IN, "644", (files / "postgresql-rejoin.conf").read_text())
 
 
 def findings(lab: Lab, node: str) -> set[str]:
@@ -89,29 +128,4 @@ def test_copies_of_the_release_are_migrated_while_a_client_writes(
             for node in lab.topology.nodes:
                 lab.exec(node, "sh", "-ec", undo)
             assert writer.observe("active node killed").lost == []
-            assert writer.observe("switchover", switch_over).lost == []
-
-
-@pytest.mark.long
-@pytest.mark.parametrize("nodes", [2, 3])
-def test_copies_of_the_present_scripts_fail_over(agents: Path, tmp_path: Path, nodes: int) -> None:
-    """The configuration names the copies, as that of 0.2.0 does."""
-    for name in ("postgresql.xml", "postgresql-two-nodes.xml"):
-        text = (SCENARIOS / name).read_text().replace('"ocf-aws"', '"heartbeat"')
-        text = re.sub(rf"{SCRIPT}-(psql|alert)", r"/srv/postgresql-two-nodes-\1.sh", text)
-        (tmp_path / name).write_text(text)
-    with three_zones(lab_name(f"pgcopies{nodes}"), nodes, agents=agents) as lab:
-        prepare_with_copies(lab)
-        load(lab, tmp_path)
-        with writing(lab, tmp_path / "client.jsonl") as writer:
-            assert writer.observe("active node killed").lost == []
-
-
-def test_copy_refuses_an_agent_that_cannot_start_a_database(agents: Path) -> None:
-    with Lab.running(lab_name("pgrefuse"), agents=agents, with_cluster=False) as lab:
-        mount_own_ocf_functions(lab, "n1")
-        install_copies(lab, "n1")
-        lab.exec("n1", "sh", "-ec", f"echo '# crm_attribute -p $@' >>{FUNCTIONS}")
-        refused = lab.exec("n1", COPY, "first", check=False)
-        assert (refused.returncode, "--promotion" in refused.stderr) == (1, True)
-        lab.exec("n1", "test", "!", "-e", "/srv/postgresql")
+            assert writer.observe("planned move").lost == []

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 from harness.lab_names import lab_name
-from harness.multi_region import SCENARIOS
+from harness.postgresql_alone import CREATE, Node
 from harness.postgresql_version import programs
 from harness.replicated_postgresql import (
     ALERT,
@@ -72,7 +72,7 @@ def pair(agents: Path) -> Iterator[Lab]:
     with Lab.running(lab_name("pghooks"), agents=agents, with_cluster=False) as lab:
         for node in ("n1", "n2"):
             configure(lab, node)
-        shell(lab, "n1", f"{SCRIPT} first")
+        Node(lab, "n1").sh(CREATE)
         shell(lab, "n2", f"{SCRIPT} standby {lab.topology.nodes['n1'].enis[0].ip}")
         start_standby(lab, "n2", "n1")
         setting = r"synchronous_standby_names = '\"n2\"'"
@@ -145,8 +145,6 @@ def test_full_database_answers_and_a_stopped_one_does_not(pair: Lab) -> None:
             assert [ask(pair, node, ROLE, hook).stdout for node in ("n1", "n2")] == ["f\n", "t\n"]
         assert ask(pair, "n1", STANDBYS).stdout == SYNC
         assert shell(pair, "n1", f"{SCRIPT} check-role") == "usable\n"
-        copy = SCENARIOS / "postgresql-two-nodes-psql.sh"
-        assert f"reserve_file={SCRIPT}-reserve.conf" in copy.read_text()
         shell(pair, "n2", f"{PG_CTL} stop")
         assert "has all records of this one" in shell(pair, "n2", f"{SCRIPT} rejoin")
         source = pair.topology.nodes["n1"].enis[0].ip
@@ -367,7 +365,8 @@ def test_other_users_cannot_open_the_locks(agents: Path) -> None:
         exit 1"""
     with Lab.running(lab_name("pglocks"), agents=agents, with_cluster=False) as lab:
         configure(lab, "n1")
-        shell(lab, "n1", f"{SCRIPT} first; echo '{flock}' >/srv/flock; chmod 755 /srv/flock")
+        Node(lab, "n1").sh(CREATE)
+        shell(lab, "n1", f"echo '{flock}' >/srv/flock; chmod 755 /srv/flock")
         for hook in (
             f"CRM_alert_kind=resource CRM_alert_rsc=db {ALERT}",
             f"OCF_RESKEY_CRM_meta_name=start {SCRIPT} guard",

@@ -5,7 +5,7 @@ import itertools
 
 import pytest
 from harness.lab_names import lab_name
-from harness.postgresql_alone import Node, inside
+from harness.postgresql_alone import CREATE, Node, inside
 from harness.replicated_postgresql import SCRIPT, configure
 from lab.handle import Lab
 
@@ -28,7 +28,8 @@ def source(agents):
         node = Node(lab, "n1")
         node.reset()
         configure(lab, "n1")
-        node.sh(f"""{SCRIPT} first; install -d -o postgres '{SPACE}'
+        node.sh(CREATE)
+        node.sh(f"""install -d -o postgres '{SPACE}'
             pg psql -h /tmp -c "CREATE TABLESPACE far LOCATION '{SPACE}'" """)
         node.sql("CREATE TABLE t (age text) TABLESPACE far; INSERT INTO t VALUES ('')")
         yield node

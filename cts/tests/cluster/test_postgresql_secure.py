@@ -70,7 +70,7 @@ def test_replicated_database_is_secured_under_a_writer(agents, tmp_path, count):
             active.sql("ALTER ROLE replicator PASSWORD 'of-another-cluster'")
             found = status.ask(lab, "n1", "check")
             assert "would work" not in active.attempt("ocf-aws status").stdout
-            assert "ocf-aws repair" in active.refusal(f"{SCRIPT} switchover")
+            assert "ocf-aws repair" in active.sh("! ocf-aws switchover db 2>&1")
             active.sh(found.finding("replication-role-broken")["command"] + " --yes")
             assert writer.observe("active node killed").lost == []
 

@@ -4,6 +4,7 @@
 import pytest
 from harness import status
 from harness.lab_names import lab_name
+from harness.postgresql_alone import Node
 from harness.replicated_postgresql import (
     CLONE,
     SCRIPT,
@@ -64,7 +65,7 @@ def test_standby_is_not_rewound_against_a_stray(agents, tmp_path):
         lab.exec(active, "crm_resource", "--wait")
         promote_by_hand(lab, stray)
         writer.wait_write()
-        lab.exec(standby, SCRIPT, "stop")
+        Node(lab, standby).sh("pg pg_ctl -D /srv/postgresql stop")
         said = lab.exec(standby, SCRIPT, "rejoin", timeout_s=SETTLE_S).stdout
         assert "the active database has all records of this one" in said
 

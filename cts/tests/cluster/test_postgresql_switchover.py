@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The command switchover of the program postgresql, while a client writes."""
+"""`ocf-aws switchover` of a replicated PostgreSQL, while a client writes."""
 
 from collections.abc import Iterator
 from pathlib import Path
@@ -9,16 +9,16 @@ from harness.clusters import failures
 from harness.lab_names import lab_name
 from harness.replicated_postgresql import (
     CLONE,
-    SCRIPT,
     SETTLE_S,
     Writer,
-    healthy_active_node,
     wait_healthy,
     written_cluster,
 )
 from lab.handle import Lab
 
 pytestmark = pytest.mark.long
+
+SWITCHOVER = ("ocf-aws", "switchover", "db")
 
 Cluster = tuple[Lab, Writer]
 
@@ -48,14 +48,14 @@ def test_other_node_becomes_active(cluster: Cluster, is_named: bool) -> None:
     lab, writer = cluster
     (active, standby), before = roles(lab), constraints(lab)
     writer.wait_served_by(active)
-    lab.exec(active, SCRIPT, "switchover", *[standby] * is_named, timeout_s=SETTLE_S)
+    lab.exec(active, *SWITCHOVER, *["--to", standby] * is_named, timeout_s=SETTLE_S)
     heir = wait_healthy(lab)
     assert heir == standby if is_named else heir != active
     assert constraints(lab) == before
     assert failures(lab) == []
     writer.wait_served_by(heir)
     assert writer.losses(heir) == []
-    assert "already" in lab.exec(active, SCRIPT, "switchover", heir).stdout
+    assert "already" in lab.exec(active, *SWITCHOVER, "--to", heir).stdout
 
 
 @pytest.mark.parametrize(
@@ -78,18 +78,9 @@ def test_node_that_could_not_take_over_is_refused(
     active, standby = roles(lab)
     lab.exec(active, *change.format(standby).split())
     before = constraints(lab)
-    refused = lab.exec(active, SCRIPT, "switchover", standby, check=False)
+    refused = lab.exec(active, *SWITCHOVER, "--to", standby, check=False, timeout_s=SETTLE_S)
     after = constraints(lab)
     lab.exec(active, *undo.format(standby).split())
     assert (refused.returncode, after) == (1, before)
     assert message in refused.stderr
     assert wait_healthy(lab) == active
-
-
-def test_wrong_node_is_refused(cluster: Cluster) -> None:
-    lab, _writer = cluster
-    active, standby = roles(lab)
-    refused = lab.exec(standby, SCRIPT, "switchover", check=False)
-    assert f"Run switchover on the active node, {active}" in refused.stderr
-    assert "is not a node" in lab.exec(active, SCRIPT, "switchover", "n9", check=False).stderr
-    assert healthy_active_node(lab) == active

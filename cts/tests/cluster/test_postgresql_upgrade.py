@@ -64,8 +64,8 @@ def test_upgraded_database_fails_over(
             first = wait_healthy(lab)
             second, *rest = (node for node in lab.topology.nodes if node != first)
             upgrade(lab, second)
-            # Each version takes over from the other one.
-            for heir in (second, first):
+            # The last release takes over from this one, and the other way round.
+            for heir in (second, first) if commit == release.ALL[-1] else ():
                 result = writer.observe("switchover", switch_over)
                 assert (result.heir, result.lost) == (heir, [])
             for node in (*rest, first):

@@ -444,8 +444,8 @@ def test_probes_in_maintenance_mode_keep_a_member_and_start_no_copy(scene):
 
 
 @pytest.mark.own_lab("upgrade")
-def test_regions_of_0_3_0_are_upgraded_while_they_serve(agents, tmp_path):
-    released = release.build(release.FOURTH) / "build"
+def test_regions_of_the_last_release_are_upgraded_while_they_serve(agents, tmp_path):
+    released = release.build(release.ALL[-1]) / "build"
     with remote_database.running(
         lab_name("drup"), False, ["xml"] * 2, agents, tmp_path, released
     ) as system:

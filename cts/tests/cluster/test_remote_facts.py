@@ -5,7 +5,7 @@ import time
 
 import pytest
 from harness.lab_names import lab_name
-from harness.postgresql_alone import Node, inside
+from harness.postgresql_alone import CREATE, Node, inside
 from harness.replicated_postgresql import (
     SCENARIOS,
     SCRIPT,
@@ -39,7 +39,7 @@ def nodes(agents):
 def found(node, other):
     node.reset()
     configure(node.lab, node.name, remote=other.address)
-    node.sh(f"{SCRIPT} first")
+    node.sh(CREATE)
     node.sh(inside("found_lineage; record_end"))
 
 

@@ -9,7 +9,7 @@ and test_watchdog_page.py those for which pcs wants a running sbd.
 import xml.etree.ElementTree as ET
 
 import pytest
-from harness import ready_configurations, release, setup
+from harness import ready_configurations, setup
 from harness.lab_names import lab_name
 from harness.multi_region import SCENARIOS, SCRIPT_S, _meaning, of_file
 from lab.handle import Lab
@@ -29,7 +29,6 @@ LOAD = {
             case $1:${2-} in
             cluster:cib) cp /tmp/cib.xml "$3" ;;
             cluster:cib-push) cp "$3" /tmp/cib.xml ;;
-            booth:*) ;;
             *) command pcs "$@" ;;
             esac
         }
@@ -53,27 +52,12 @@ def test_form_means_what_the_xml_means(lab, name, tool):
     for node in ET.parse(SCENARIOS / f"{name}.xml").iterfind(".//nodes/node"):
         ET.SubElement(empty.find(".//nodes"), "node", node.attrib)
     lab.exec("n1", "sh", "-c", 'printf %s "$0" >/tmp/cib.xml', ET.tostring(empty).decode())
-    # The scripts that releases have installed serve both regions.
-    shared = name.removesuffix("-tokyo") if tool == "pcs" else name
-    arguments = [] if shared == name else ["tokyo"]
-    load = ["sh", "-ec", LOAD[tool], str(SCENARIOS / shared), *arguments]
+    load = ["sh", "-ec", LOAD[tool], str(SCENARIOS / name)]
     done = lab.exec("n1", *load, timeout_s=SCRIPT_S)
     complaints = setup.complaints(done.stdout + done.stderr)
     assert [line for line in complaints if UNKNOWN_TO_OLD_CRMSH not in line] == []
     made = ET.fromstring(lab.exec("n1", "cat", "/tmp/cib.xml").stdout).find("configuration")
     assert _meaning(made) == of_file(name)
-
-
-def test_script_of_the_last_release_can_still_read_drbd_sh(lab):
-    script = release.file(release.THIRD, "xml/scenarios/drbd-postgresql.sh")
-    prepare = 'cd /tmp; cibadmin --empty >cib.xml; printf %s "$0" >old.sh; cp "$1" .'
-    lab.exec("n1", "sh", "-ec", prepare, script, str(SCENARIOS / "drbd.sh"))
-    lab.exec("n1", "sh", "-ec", LOAD["pcs"], "/tmp/old", timeout_s=SCRIPT_S)
-    made = ET.fromstring(lab.exec("n1", "cat", "/tmp/cib.xml").stdout)
-    members = [each.get("id") for each in made.iterfind(".//group[@id='db']/primitive")]
-    assert members == ["filesystem", "postgres", "vip"]
-    assert made.find(".//nvpair[@name='drbd_resource']").get("value") == "db"
-    assert made.find(".//rsc_colocation[@rsc='db']").get("with-rsc") == "drbd-clone"
 
 
 @pytest.mark.parametrize(

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from harness import release, status, web_group
+from harness import status, web_group
 from harness.aws_daemon import allow
 from harness.clusters import attribute, on_standby, started_on
 from harness.ec2 import ROLE, Ec2
@@ -20,7 +20,6 @@ from harness.status import CRITICAL, OK, SETTLE_S, UNKNOWN, WARNING, Status
 from harness.web_group import ADDRESS, GROUP
 from lab.handle import Lab
 from lab.state import until
-from lab.topology import VIP
 
 pytestmark = pytest.mark.long
 
@@ -287,20 +286,3 @@ def test_report_has_no_secret(lab: Lab) -> None:
     shell(lab, "pcs resource delete job")
     assert 'name="passwd"' in report
     assert "hunter2" not in report
-
-
-def test_node_of_the_last_release_takes_part(lab: Lab) -> None:
-    """It has no report, so its attributes count. The service moves both ways."""
-    old = release.build(release.THIRD) / "build" / "agents"
-    installed = "/usr/lib/ocf/resource.d/aws"
-    with on_standby(lab, "n2"):
-        shell(lab, f"crm_resource --wait; mount --bind {old} {installed}", "n2")
-    status.wait_for(lab, "n1", "no-report")
-    until(lambda: attribute(lab, "n2", "ready-vip") == "1", SETTLE_S, "the old node", 1)
-    for node in ("n2", "n1"):
-        shell(lab, f"pcs resource move {GROUP} {node} --wait=100")
-        until(lambda node=node: lab.ask(VIP) == node, SETTLE_S, f"{node} to answer")
-    assert status.ask(lab, "n1").problems == {"no-report"}
-    status.record(lab, "n1", "no-report")
-    with on_standby(lab, "n2"):
-        shell(lab, f"crm_resource --wait; umount {installed}", "n2")

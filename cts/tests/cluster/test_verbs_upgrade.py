@@ -1,7 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""A cluster that `setup` of version 0.3.0 has made is upgraded while it serves, and gets each verb."""
-
-import dataclasses
+"""A cluster that `setup` of the last release has made is upgraded while it serves, and gets each verb."""
 
 import pytest
 from harness import release, setup, status, verbs
@@ -20,10 +18,8 @@ def processes(operator):
 
 def upgrade(operator):
     before = processes(operator)
-    active, standby = operator.roles("db-clone")
+    active, standby = operator.roles("db")
     release.uncover(operator.lab, standby)
-    said = operator.verb(standby, "switchover", "db-clone", code=verbs.REFUSED)
-    assert f"first upgrade ocf-aws on {active}" in said
     release.uncover(operator.lab, active)
     shown = status.ask(operator.lab, active, "check")
     assert [one["state"] for one in shown.services.values()] == ["running", "running"]
@@ -31,28 +27,26 @@ def upgrade(operator):
 
 
 def test_each_verb_after_an_upgrade(agents):
-    released = release.build(release.FOURTH) / "build"
+    released = release.build(release.ALL[-1]) / "build"
     drawn = setup.draw()
     with verbs.formed("verbsupgrade", drawn, agents=agents) as operator:
         lab = operator.lab
-        lab.control.settings(checks_instances=False)  # the policy of that release names none
         for node in operator.nodes:
             release.cover(lab, node, released)
-        known = tuple(option for option in OWN.options if not option.startswith("--ready"))
-        dataclasses.replace(OWN, options=known).protect(operator)
+        OWN.protect(operator)
         options = f"--service postgresql --data replication --ip {drawn.ip} --clients {CLIENTS}"
         operator.protect("db", "xml", *options.split())
         write, read = setup.create_table(operator, "db-vip", drawn.ip)
         with verbs.writing(lab, f"curl -sf -m 2 {OWN.url} && {write}"):
             upgrade(operator)
-            for name in ("shop", "db-clone"):
+            for name in ("shop", "db"):
                 operator.switch_over(name, 1)
-            active, standby = operator.roles("db-clone")
+            active, standby = operator.roles("db")
             for node in (standby, active):
-                operator.verb(node, "repair", "db-clone", "--yes")
-            operator.verb(standby, "rejoin", "db-clone")
-            operator.verb(standby, "discard", "db-clone", "--yes")
-            assert "already" in operator.verb(standby, "resume", "db-clone", code=verbs.REFUSED)
+                operator.verb(node, "repair", "db", "--yes")
+            operator.verb(standby, "rejoin", "db")
+            operator.verb(standby, "discard", "db", "--yes")
+            assert "already" in operator.verb(standby, "resume", "db", code=verbs.REFUSED)
             operator.patch_all(operator.reboot)
             operator.shut_down_and_start()
             operator.run(active, "pcs", "resource", "update", "health", "notify_command=/bin/true")

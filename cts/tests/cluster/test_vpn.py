@@ -168,7 +168,7 @@ def routers(lab: Lab) -> dict[str, str]:
 @pytest.mark.parametrize("city", NODES)
 def test_pcs_commands_create_the_ready_configuration(lab: Lab, city: str) -> None:
     """The script and the files have the same result."""
-    multi_region.make_by_pcs(lab, "vpn", city, node=NODES[city])
+    multi_region.make_by_pcs(lab, f"vpn-{city}", node=NODES[city])
     assert multi_region.of_cluster(lab, NODES[city]) == multi_region.of_file(f"vpn-{city}")
 
 

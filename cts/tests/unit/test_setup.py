@@ -221,47 +221,19 @@ def test_sheets_have_each_setting_with_a_reason(written):
 
 # --- the ready configurations --------------------------------------------------------------------
 
-# test_address_order.py has what these do.
-LATE_ADDRESS = [
-    ".//nvpair[@name='assign_address']",
-    ".//primitive[@id='address']",
-    ".//rsc_colocation[@rsc='address']",
-    ".//rsc_order",
-]
-# What has changed on purpose since 0.2.0: the elements to take out of both versions.
-CHECK_OF_NGINX = [
+# What has changed on purpose since the last release: the elements to take out of both versions.
+CHANGED = [
     ".//nvpair[@name='external_monitor30_cmd']",
     ".//primitive[@type='nginx']//op/instance_attributes",
+    ".//nvpair[@name='AUTOMATED_REGISTER']",
 ]
-CHANGED = {
-    "": [
-        ".//clone[@id='health-clone']",
-        ".//nvpair[@name='node-health-strategy']",
-        ".//rsc_location/rule[@score='5000']/..",
-        ".//meta_attributes/nvpair[@value='5min']/..",
-    ],
-    "drbd-postgresql": [
-        ".//primitive[@id='vip']",
-        ".//rsc_colocation[@rsc='vip']",
-        ".//nvpair[@name='psql']",
-    ],
-    "nfs": [
-        ".//primitive[@id='vip']",
-        ".//primitive[@id='address']",
-        ".//nvpair[@name='rmtab_backup']",
-    ],
-    "postgresql": [f".//primitive[@id='db']/{part}" for part in ("*/op[@role]", "meta_attributes")]
-    + [".//nvpair[@name='bindir']", *LATE_ADDRESS],
-    "sap-hana": [".//nvpair[@name='AUTOMATED_REGISTER']"],
-    "postgresql-two-nodes": [".//alert", ".//nvpair[@name='psql']", *LATE_ADDRESS],
-}
 
 
-def meaning(text, name):
-    configuration = ET.fromstring(re.sub('"(ocf-aws|linbit)"', '"heartbeat"', text)).find(
-        "configuration"
-    )
-    for path in CHANGED[""] + CHECK_OF_NGINX + CHANGED.get(name, []):
+def meaning(file):
+    # The check of the volume has another provider.
+    text = file.read_text().replace('"ocf-aws" type="Filesystem"', '"heartbeat" type="Filesystem"')
+    configuration = ET.fromstring(text).find("configuration")
+    for path in CHANGED:
         changed = configuration.findall(path)
         for parent in configuration.iter():
             parent[:] = [child for child in parent if child not in changed]
@@ -269,11 +241,11 @@ def meaning(text, name):
 
 
 def test_ready_configurations_mean_what_they_meant():
+    released = release.build(release.ALL[-1]) / "build/scenarios"
     files = sorted(SCENARIOS.glob("*.xml"))
     assert len(files) == 16
     for file in files:
-        released = release.file(release.THIRD, f"xml/scenarios/{file.name}")
-        assert meaning(file.read_text(), file.stem) == meaning(released, file.stem), file.name
+        assert meaning(file) == meaning(released / file.name), file.name
 
 
 # --- input ---------------------------------------------------------------------------------------

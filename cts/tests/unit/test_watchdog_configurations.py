@@ -10,7 +10,7 @@ from xml.etree import ElementTree
 import pytest
 from harness.multi_region import SCENARIOS, of_file
 from harness.pages import section
-from lab.state import REPOSITORY
+from lab.state import BUILD, REPOSITORY
 
 # An extract of the file in the package sbd.
 PACKAGED = """\
@@ -26,7 +26,7 @@ DROP_IN = "etc/systemd/system/corosync.service.d/watchdog.conf"
 
 def node_script(root: Path, *arguments: str) -> subprocess.CompletedProcess[str]:
     """Run the script. With DESTDIR it changes nothing outside that directory."""
-    argv = [str(SCENARIOS / "watchdog-node.sh"), *arguments]
+    argv = [str(BUILD / "libexec/watchdog"), *arguments]
     environment = {**os.environ, "DESTDIR": str(root)}
     return subprocess.run(argv, env=environment, capture_output=True, text=True, check=False)
 
@@ -88,7 +88,7 @@ def test_wrong_setting_is_named_and_changes_nothing(setting: str, tmp_path: Path
     file = with_sbd(tmp_path)
     done = node_script(tmp_path, "install", setting)
     assert done.returncode == 1
-    assert done.stderr.startswith(f"watchdog-node.sh: {setting}: the ")
+    assert done.stderr.startswith(f"watchdog: {setting}: the ")
     assert file.read_text() == PACKAGED
 
 

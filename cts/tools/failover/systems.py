@@ -82,7 +82,7 @@ def _replicated(nodes: int, name: str, record: Path) -> Iterator[System]:
                 lab,
                 database.RESOURCE,
                 lambda active, heir: lab.exec(
-                    active, database.SCRIPT, "switchover", heir, timeout_s=database.SETTLE_S
+                    active, "ocf-aws", "switchover", "db", "--to", heir, timeout_s=database.SETTLE_S
                 ),
                 lambda: database.healthy_active_node(lab),
                 lambda: [(commit.t, commit.node) for commit in writer.commits(0)],

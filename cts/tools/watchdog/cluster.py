@@ -37,7 +37,7 @@ cibadmin --delete --xml-text '<meta_attributes id="rsc-options"/>'
 
 
 class Cluster:
-    """A running cluster. `values` are those of `watchdog-node.sh values`."""
+    """A running cluster. `values` are those of `watchdog values`."""
 
     def __init__(self, lab: Lab, layout: Layout, token_ms: int):
         self.lab = lab
