@@ -322,6 +322,24 @@ def test_apt_goes_on_without_the_cluster_and_the_service(steps):
     assert skipped_by_apt(steps, *spared) == ["vim"]
 
 
+def test_cluster_stays_skipped_while_it_has_other_resources(steps):
+    steps.write("etc/apt/apt.conf.d/empty")
+    steps.write(DNF, "[commands]\n")
+    restarts = steps.write("etc/needrestart/conf.d/README").parent
+    empty = (steps.directory / "cib.xml").read_text()
+    by_hand = '<primitive id="own" class="ocf" provider="pacemaker" type="Dummy"/>'
+    plan_upgrades(steps)
+    for resources, left in ((by_hand, ["pacemaker"]), ("", [])):
+        steps.write("cib.xml", empty.replace("<resources/>", f"<resources>{resources}</resources>"))
+        plan_upgrades(steps, more="removing=yes")
+        assert skipped_by_apt(steps, "pacemaker", "postgresql") == left
+        assert skipped_by_dnf(steps, "pacemaker", "postgresql") == left
+        assert ["pacemaker" in one.read_text() for one in restarts.glob("*.conf")] == [True] * len(
+            left
+        )
+        assert "nothing to change" in plan_upgrades(steps, more="removing=yes")
+
+
 def test_package_of_an_own_unit_is_skipped(steps):
     steps.write("etc/apt/apt.conf.d/empty")
     plan_upgrades(steps, more="service_argument=web fragment=/usr/lib/systemd/system/nginx.service")

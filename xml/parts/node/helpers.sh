@@ -14,6 +14,11 @@ runs_here() {
     echo "$located" | grep -qxF "$node"
 }
 
+# Call this only after the resources of this service are removed.
+has_other_services() {
+    cib_has "/resources//primitive[not(@class='stonith' or @type='instance-health')]"
+}
+
 is_active_here() {
     runs_here "$anchor"
 }

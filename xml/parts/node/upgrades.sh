@@ -2,6 +2,8 @@
 # An automatic upgrade of the cluster or the service would restart it on all nodes in the same night.
 # Only the automatic updaters skip these packages, so patching by hand is not held back.
 dnf_file=/etc/dnf/automatic.conf dnf_mark="# ocf-aws has added for $name:"
+# The list of the cluster alone takes the place of that of a removed service.
+apt_cluster_file=/etc/apt/apt.conf.d/52ocf-aws dnf_cluster_mark="# ocf-aws has added for the cluster:"
 
 package_of_unit() {
     unit_file=$(systemctl show --property=FragmentPath --value "$1") && [ -n "$unit_file" ] || return 0
@@ -15,9 +17,9 @@ plain_prefixes() {
     sed -n 's/^\([A-Za-z0-9][-A-Za-z0-9_]*\).*/\1/p'
 }
 
-# dnf_settings PATTERNS: print the file with these patterns instead of those that this service has added before.
+# dnf_settings MARK PATTERNS: copy the settings, with these patterns instead of those that have this mark.
 dnf_settings() {
-    { [ ! -e "$dnf_file" ] || cat "$dnf_file"; } | awk -v mark="$dnf_mark" -v new="$1" '
+    awk -v mark="$1" -v new="$2" '
         index($0, mark) == 1 { count = split(substr($0, length(mark) + 1), old); next }
         /^\[/ { is_base = /^\[base\]/ }
         { line[++n] = $0 }
@@ -39,8 +41,26 @@ dnf_settings() {
         }'
 }
 
+# plan_dnf PATTERNS_OF_SERVICE PATTERNS_OF_CLUSTER
 plan_dnf() {
-    plan_file "$dnf_file" "$(stat --format=%a "$dnf_file" 2>/dev/null || echo 644)" "$(dnf_settings "$1")" "$2"
+    plan_file "$dnf_file" "$(stat --format=%a "$dnf_file" 2>/dev/null || echo 644)" "$(
+        { [ ! -e "$dnf_file" ] || cat "$dnf_file"; } | dnf_settings "$dnf_mark" "$1" | dnf_settings "$dnf_cluster_mark" "$2"
+    )" "$purpose"
+}
+
+dnf_patterns() {
+    echo "$spared" | sed '/./s/$/*/' | paste -sd ' '
+}
+
+plan_apt() {
+    plan_file "$1" 644 "$(echo "$spared" | sed 's/.*/Unattended-Upgrade::Package-Blacklist:: "&";/')" "$purpose"
+}
+
+# plan_needrestart FILE UNIT. The units begin like their packages.
+plan_needrestart() {
+    [ ! -d /etc/needrestart/conf.d ] || plan_file "/etc/needrestart/conf.d/$1" 644 \
+        "\$nrconf{override_rc}{qr(^($(printf '%s\n' "$spared" "$2" | plain_prefixes | paste -sd '|')))} = 0;" \
+        "the upgrade of a library does not restart the services of the cluster"
 }
 
 # turn_off REASON TIMER...
@@ -63,8 +83,7 @@ note_if_off() {
 }
 
 spare_from_apt() {
-    plan_file "/etc/apt/apt.conf.d/52ocf-aws-$name" 644 \
-        "$(echo "$spared" | sed 's/.*/Unattended-Upgrade::Package-Blacklist:: "&";/')" "$purpose"
+    plan_apt "/etc/apt/apt.conf.d/52ocf-aws-$name"
     if [ "$(apt-config shell reboots Unattended-Upgrade::Automatic-Reboot/b)" = "reboots='true'" ]; then
         turn_off "it reboots the node" apt-daily-upgrade.timer
     elif command -v unattended-upgrade >/dev/null; then
@@ -73,8 +92,7 @@ spare_from_apt() {
 }
 
 spare_from_dnf() {
-    patterns=$(echo "$spared" | sed 's/$/*/' | paste -sd ' ')
-    grep -qsxF "$dnf_mark $patterns" "$dnf_file" || plan_dnf "$patterns" "$purpose"
+    grep -qsxF "$dnf_mark $(dnf_patterns)" "$dnf_file" || plan_dnf "$(dnf_patterns)" ''
     timers=dnf-automatic-install.timer
     # Without this setting, the general timer of dnf only downloads and notifies.
     if grep -Eiqs '^apply_updates[[:space:]]*=[[:space:]]*(yes|true|on|1)' "$dnf_file"; then
@@ -90,7 +108,16 @@ spare_from_dnf() {
 
 if is_removing; then
     plan_deletion "/etc/apt/apt.conf.d/52ocf-aws-$name" "/etc/needrestart/conf.d/ocf-aws-$name.conf"
-    ! grep -qsF "$dnf_mark" "$dnf_file" || plan_dnf '' "automatic updates no longer skip packages for $name"
+    if has_other_services; then
+        purpose="automatic updates still skip the packages of the cluster, which has other resources"
+        spared=$(echo "$cluster_packages" | tr , '\n' | plain_prefixes)
+        [ ! -d /etc/apt/apt.conf.d ] || plan_apt "$apt_cluster_file"
+        plan_needrestart ocf-aws.conf ''
+    else
+        purpose="automatic updates no longer skip packages for $name" spared=''
+        plan_deletion "$apt_cluster_file" /etc/needrestart/conf.d/ocf-aws.conf
+    fi
+    ! grep -qsF -e "$dnf_mark" -e "$dnf_cluster_mark" "$dnf_file" || plan_dnf '' "$(dnf_patterns)"
 else
     purpose="automatic updates skip the packages of the cluster and of $name"
     spared=$({
@@ -104,10 +131,5 @@ else
     for job in /etc/cron.*/opensuse.org-online_update; do
         [ ! -L "$job" ] || change "- $job: the online update of YaST cannot skip the cluster; patch by hand" rm "$job"
     done
-    # The units begin like their packages.
-    if [ -d /etc/needrestart/conf.d ]; then
-        plan_file "/etc/needrestart/conf.d/ocf-aws-$name.conf" 644 \
-            "\$nrconf{override_rc}{qr(^($(printf '%s\n' "$spared" "$service_argument" | plain_prefixes | paste -sd '|')))} = 0;" \
-            "the upgrade of a library restarts neither the cluster nor $name"
-    fi
+    plan_needrestart "ocf-aws-$name.conf" "$service_argument"
 fi
