@@ -34,12 +34,25 @@ pytestmark = [pytest.mark.long, pytest.mark.own_lab]
 CASES = [name for name in NAMES if name != "stop-times"]
 # No stand-in watches the server that answers in its place.
 WITHOUT_KILL = [name for name in CASES if name != "kill"]
+# These cases try the agents that call AWS, and those the fencing and the quorum.
+OF_AGENTS, OF_FENCING = ("api", "metadata"), ("isolate", "split")
+# The cases that a configuration leaves to another one, which has the same agents or the same fencing.
+PLAYED_ELSEWHERE = {
+    "postgresql": OF_AGENTS,
+    "sap-hana": OF_AGENTS + OF_FENCING,
+    "sap-ascs-ers": OF_AGENTS + OF_FENCING,
+    "two-regions-quorum": OF_AGENTS,
+    "two-regions-dns": OF_FENCING,
+    "watchdog-ec2": OF_AGENTS,
+    "elastic-ip": OF_FENCING,
+    "secondary-ip": OF_FENCING,
+}
 
 
 @dataclass
 class Prepared:
     lab: Lab
-    played: int  # the number of cases that apply
+    played: int  # the number of cases that apply, without those that are played elsewhere
     client: str = "client"
     cluster: str | None = None
     options: tuple[str, ...] = ()
@@ -63,7 +76,7 @@ def postgresql(name, agents):
     with replicated_postgresql.three_zones(name, agents=agents) as lab:
         replicated_postgresql.prepare(lab)
         replicated_postgresql.load(lab)
-        yield Prepared(lab, 9)
+        yield Prepared(lab, 7)
 
 
 @contextlib.contextmanager
@@ -90,7 +103,7 @@ def sap_hana(name, agents):
             lab.exec(node, "systemctl", "disable", "pacemaker", "corosync")
         multi_region.load(lab, "sap-hana")
         lab.exec("n1", "pcs", "resource", "meta", "hana-clone", "maintenance=")
-        yield Prepared(lab, 9, cases=tuple(WITHOUT_KILL))
+        yield Prepared(lab, 5, cases=tuple(WITHOUT_KILL))
 
 
 @contextlib.contextmanager
@@ -106,7 +119,7 @@ def sap_ascs_ers(name, agents):
             lab.exec(node, "sh", "-c", 'printf %s "$1" >>/etc/hosts', "sh", hosts)
         multi_region.load(lab, "sap-ascs-ers")
         # ASCS has several programs, so none of them is killed.
-        yield Prepared(lab, 19)
+        yield Prepared(lab, 11)
 
 
 def web_server(configuration, played, client, **options):
@@ -185,17 +198,17 @@ CONFIGURATIONS = {
     ),
     "two-regions": web_server("two-regions", 10, "singapore", scenario="regions"),
     "two-regions-quorum": web_server(
-        "two-regions-quorum", 10, "singapore", scenario="regions", **FOUR
+        "two-regions-quorum", 8, "singapore", scenario="regions", **FOUR
     ),
     "two-regions-dns": web_server(
-        "two-regions-dns", 11, "singapore", scenario="regions-dns", **FOUR
+        "two-regions-dns", 9, "singapore", scenario="regions-dns", **FOUR
     ),
     "watchdog": watchdog("two-nodes", 7),
-    "watchdog-ec2": watchdog("ec2-quick", 8),
+    "watchdog-ec2": watchdog("ec2-quick", 6),
     "confirm-failover": confirm_failover,
     "vpn": vpn_gateways,
-    "elastic-ip": by_agent(BY_ELASTIC_IP, 9, f"public_ip={PUBLIC_IP}"),
-    "secondary-ip": by_agent(BY_SECONDARY_IP, 10, f"ip={SECONDARY} 2001:db8:100:2::6"),
+    "elastic-ip": by_agent(BY_ELASTIC_IP, 7, f"public_ip={PUBLIC_IP}"),
+    "secondary-ip": by_agent(BY_SECONDARY_IP, 8, f"ip={SECONDARY} 2001:db8:100:2::6"),
 }
 # test_drbd.py and test_nfs.py do the same on their own clusters.
 ON_MACHINES = ("drbd-postgresql", "nfs")
@@ -226,4 +239,5 @@ def test_configuration(name, agents, tmp_path):
             assert_no_problem(name, prepared)
         with connected(prepared.lab, tmp_path, prepared.client, prepared.cluster) as workstation:
             wait_restored(prepared.lab, prepared.cluster)
-            assert len(workstation.play(prepared.cases, *prepared.options)) == prepared.played
+            cases = [one for one in prepared.cases if one not in PLAYED_ELSEWHERE.get(name, ())]
+            assert len(workstation.play(cases, *prepared.options)) == prepared.played

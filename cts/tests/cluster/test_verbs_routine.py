@@ -16,7 +16,6 @@ from truth.services import NGINX, OWN
 
 pytestmark = pytest.mark.long
 
-SWITCHOVERS = int(os.environ.get("SWITCHOVERS", "10"))
 # The agent pgsql writes the names of nodes in lower case.
 CAPITALS = ("SV", "Node")
 
@@ -29,12 +28,14 @@ def switchovers(operator):
 
 def routine(operator, names, patch=None):
     constraints = operator.section("constraints")
+    # One for each place at which the command can be given.
+    times = len(operator.nodes)
     for name in names:
-        operator.switch_over(name, SWITCHOVERS)
+        operator.switch_over(name, times)
     # On a slow node the history falls behind, and catches up by a few transitions in each monitor.
-    while (known := len(switchovers(operator))) < SWITCHOVERS * len(names):
+    while (known := len(switchovers(operator))) < times * len(names):
         until(lambda: len(switchovers(operator)) > known, machines.SETTLE_S, "the history", 5)
-    assert switchovers(operator) == ["command"] * SWITCHOVERS * len(names)
+    assert switchovers(operator) == ["command"] * times * len(names)
     operator.patch_all(patch or operator.reboot)
     places = [operator.roles(name) for name in names]
     operator.verb(operator.nodes[0], "stop", names[0])
