@@ -14,7 +14,11 @@ PANIC = re.compile(r"^Kernel panic .*(?:\n(?:CPU:|Stack:|Call Trace:| ).*)*", re
 
 def of_nodes(lab: Lab) -> list[tuple[str, str]]:
     """Return a title and a text for each node's Pacemaker, and for each panic of a machine."""
-    nodes = lab.topology.nodes
+    try:
+        nodes = lab.topology.nodes
+    except (LabError, OSError) as error:
+        # A teardown that has failed leaves a part of the lab.
+        return [(f"Lab {lab.name}", f"its nodes cannot be listed: {error}")]
     events = [(f"Pacemaker on {name}", _events(lab, name)) for name in nodes]
     return events + [(f"Kernel of {name}", one) for name in nodes for one in _panics(lab, name)]
 
