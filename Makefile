@@ -38,7 +38,7 @@ endif
 
 .DELETE_ON_ERROR:
 .SECONDARY:
-.PHONY: all deps install uninstall check check-unit check-quick check-long check-manual valgrind lint demo bench faults crash clean tests man
+.PHONY: all deps install uninstall lint clean tests man
 
 .DEFAULT_GOAL := all
 
@@ -47,8 +47,8 @@ make deps         install what is needed to build, test and run the lab (root)
 make all          build the agents and ocf-aws; the default
 make demo         show a switchover and a failover in the lab (root)
 make check-unit   run the C unit tests, which need no network and no Python
-make check-quick  run all unit tests and one failover (root)
 make check        run all unit tests, each agent, and real failovers (root)
+make check-slow   run all other tests in the lab, for hours; it resumes (root)
 make lint         check style, types and layers, and run the static analysers
 make generated    rewrite the generated pages, tables, pictures and expected outputs
 make install      install everything; DESTDIR, PREFIX and OCF_ROOT are honoured

@@ -8,15 +8,14 @@ FUZZ         := $(FUZZ_ALL)
 FUZZ_TARGETS := $(foreach f,$(FUZZ),$(or $(filter $f,$(FUZZ_ALL)),$(filter $f%,$(FUZZ_ALL)),\
                 $(error FUZZ="$f": no such target, only $(sort $(FUZZ_ALL)))))
 FUZZ_SECONDS ?= 30
-FUZZ_BUILD   := build/fuzz
-FUZZ_COVER   := build/fuzz-coverage
+FUZZ_BUILD   := build/fuzz$(if $(COVERAGE),-coverage)
 FUZZ_ENGINE  := -fsanitize=fuzzer
 FUZZ_CHECKS  := -fsanitize=address,undefined -fno-sanitize-recover=undefined \
                 -fno-omit-frame-pointer -DFUZZING_BUILD_MODE_UNSAFE_FOR_PRODUCTION
 FUZZ_COUNTS  := -fprofile-instr-generate -fcoverage-mapping
 FUZZ_MAKE     = $(SUBMAKE) SANITIZE=1 CC=clang-19 FUZZ="$(FUZZ_TARGETS)"
 
-.PHONY: fuzz fuzz-build fuzz-coverage fuzz-programs
+.PHONY: fuzz fuzz-build fuzz-programs
 
 $(B)/tests/fuzz_%: $(TEST_LIB) $(LIB)
 	@mkdir -p $(@D)
@@ -27,12 +26,10 @@ $(B)/tests/fuzz_%: $(TEST_LIB) $(LIB)
 fuzz-programs: $(FUZZ_TARGETS:%=$(B)/tests/fuzz_%)
 
 fuzz-build:
-	$(FUZZ_MAKE) B=$(FUZZ_BUILD) SANITIZER="-fsanitize=fuzzer-no-link $(FUZZ_CHECKS)" fuzz-programs
+	$(FUZZ_MAKE) B=$(FUZZ_BUILD) fuzz-programs \
+	    SANITIZER="-fsanitize=fuzzer-no-link $(if $(COVERAGE),$(FUZZ_COUNTS),$(FUZZ_CHECKS))"
 
 fuzz: deps
 	$(MAKE) --no-print-directory fuzz-build
-	$(PYTHON_RUN) -m tools.fuzz --programs $(FUZZ_BUILD)/tests --seconds $(FUZZ_SECONDS) $(FUZZ_TARGETS)
-
-fuzz-coverage: deps
-	$(FUZZ_MAKE) B=$(FUZZ_COVER) SANITIZER="-fsanitize=fuzzer-no-link $(FUZZ_COUNTS)" fuzz-programs
-	$(PYTHON_RUN) -m tools.fuzz --programs $(FUZZ_COVER)/tests --coverage $(FUZZ_TARGETS)
+	$(PYTHON_RUN) -m tools.fuzz --programs $(FUZZ_BUILD)/tests \
+	    $(if $(COVERAGE),--coverage,--seconds $(FUZZ_SECONDS)) $(FUZZ_TARGETS)

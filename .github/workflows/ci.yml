@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-# .ci/run for each change, and the thorough tests with one slice of the slow ones each night.
+# .ci/run for each change, and .ci/night each night.
 # This file is linted, but has not run on a host yet.
 name: CI
 
@@ -46,7 +46,7 @@ jobs:
       - if: github.event_name != 'schedule'
         run: .ci/run
       - if: github.event_name == 'schedule'
-        run: make -k check-thorough check-slice
+        run: .ci/night
       - if: failure()
         uses: actions/upload-artifact@v7
         with:

@@ -1,28 +1,19 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Chaos test of a cluster that uses all agents: `python -m chaos [--minutes M] [--seed N]`.
-
-It runs with two nodes that EC2 fences, and then with four nodes that have watchdogs as a second
-fencing level. A schedule drawn from the seed is executed in a lab, while the answers to clients and
-the states of AWS and the cluster are recorded. Then the records are checked. Meanwhile another
-process plays the stories of the same seed in small clusters. The exit code is 0 only without a
-violation.
-"""
+"""`make chaos`: accidents in clusters that use all agents, and stories of small clusters."""
 
 import argparse
-import contextlib
-import subprocess
 import sys
 import time
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
 
+from harness import suite
 from harness.agent_runner import BUILD
 from harness.all_agents_cluster import AllAgentsCluster, bring_up
 from harness.audit import Audit
 from harness.progress import say
-from lab.aws.client import ControlError
-from lab.state import LabError, clean_up_on_sigterm
+from harness.suite import Case, Result
 
 from chaos import judge, record, report, schedule
 from chaos import options as common
@@ -30,10 +21,10 @@ from chaos.history import History
 from chaos.messages import Subscriber
 from chaos.play import Player
 from chaos.schedule import Targets
+from chaos.stories import plot
+from chaos.stories.play import play as play_story
 
-MINUTES, SIZES = 5.0, (2, 4)
-# The number of outages that are printed after a run, the longest first.
-OUTAGES = 5
+MINUTES, SIZES, STORIES = 5.0, (2, 4), 3
 
 
 def targets(cluster: AllAgentsCluster) -> Targets:
@@ -46,12 +37,10 @@ def targets(cluster: AllAgentsCluster) -> Targets:
     )
 
 
-def run(options: argparse.Namespace, nodes: int, directory: Path) -> History:
-    """Run the cluster once and write all results to a directory."""
+def run(options: argparse.Namespace, name: str, nodes: int, agents: Path, directory: Path) -> None:
+    """Play the schedule of the seed in a new cluster, and write its records to a directory."""
     directory.mkdir(parents=True, exist_ok=True)
-    say(f"starting a lab with {nodes} nodes, services and clients")
-    name = f"{options.lab}{nodes}"
-    with bring_up(name, nodes, options.agents, health=True, watchdog=nodes > 2) as cluster:
+    with bring_up(name, nodes, agents, health=True, watchdog=nodes > 2) as cluster:
         subscriber = Subscriber(cluster.lab)
         audit = Audit(cluster.lab)
         events = schedule.make(options.seed, options.minutes, targets(cluster))
@@ -77,86 +66,68 @@ def run(options: argparse.Namespace, nodes: int, directory: Path) -> History:
         unsent = subscriber.violations(history.troubles)
         history = replace(history, audited=history.audited + unsent)
     history.save(directory / "history.json")
-    say(f"the lab was removed; its logs are in {BUILD / 'check' / name}")
-    return history
+    say(f"the logs of the nodes are in {BUILD / 'check' / name}")
 
 
-def print_result(history: History, directory: Path) -> None:
-    """Write the report of a run, and print its violations and longest outages."""
-    report.write(directory / "report.html", history)
-    resets = f", {len(history.resets)} resets by watchdogs" if history.second_level_s else ""
-    say(f"{len(history.nodes)} nodes: {figures([history])}{resets}; {directory / 'report.html'}")
-    for violation in judge.violations(history):
-        print(f"    {violation}", flush=True)
-    for outage in judge.outages(history)[:OUTAGES]:
-        print(f"    {outage}", flush=True)
+def figures(history: History) -> str:
+    """Return the numbers of events and failovers, and the longest outage."""
+    text = f"{len(history.troubles)} events, {len(judge.failovers(history))} failovers"
+    if history.missed:
+        text += f" ({len(history.missed)} more found no agent to kill)"
+    if history.second_level_s:
+        text += f", {len(history.resets)} resets by watchdogs"
+    if reset := sum(len(group.reset_connections) for group in history.groups):
+        text += f"; {reset} idle connections were reset"
+    return text + "".join(f"; longest outage: {each}" for each in judge.outages(history)[:1])
 
 
-def figures(histories: list[History]) -> str:
-    """Return the numbers of events, failovers and violations."""
-    events = sum(len(history.troubles) for history in histories)
-    moves = sum(len(judge.failovers(history)) for history in histories)
-    wrong = sum(len(judge.violations(history)) for history in histories)
-    missed = sum(len(history.missed) for history in histories)
-    more = f" ({missed} more found no agent to kill)" if missed else ""
-    reset = sum(len(group.reset_connections) for one in histories for group in one.groups)
-    more += f"; {reset} idle connections were reset" if reset else ""
-    return f"{events} events, {moves} failovers, {wrong} violations{more}"
+# The number of nodes for the accidents, or a story.
+type Plan = int | plot.Story
 
 
-def parse() -> argparse.Namespace:
-    """Parse the command line."""
-    parser = argparse.ArgumentParser(prog="chaos", description=__doc__.split("\n", 1)[0])
-    add = parser.add_argument
-    add("--minutes", type=float, default=MINUTES, help="duration of each run (%(default)s)")
-    add("--nodes", type=int, nargs="+", choices=SIZES, default=SIZES, help="one run for each (2 4)")
-    add("--no-stories", action="store_true", help="play only the schedule of accidents")
-    add("--judge", type=Path, nargs="+", metavar="DIRECTORY", help="only check earlier runs again")
-    return common.parse(parser)
+class Chaos(suite.Suite[Plan]):
+    """Plays a schedule of accidents on two nodes that EC2 fences, and then on four that also have
+    watchdogs. Stories are played beside them.
+    """
 
+    name = target = "chaos"
+    labs, counted = 2, f"of stories ({STORIES})"
 
-@contextlib.contextmanager
-def stories_beside(options: argparse.Namespace) -> Iterator[subprocess.Popen[bytes]]:
-    """Play stories for as long as all runs take. They end early if the with statement fails."""
-    given = {name: getattr(options, name) for name in ("seed", "agents", "output", "lab")}
-    given["minutes"] = options.minutes * len(options.nodes)
-    arguments = [f"--{name}={value}" for name, value in given.items()]
-    with subprocess.Popen([sys.executable, "-m", "chaos.stories", *arguments]) as stories:
-        try:
-            yield stories
-        except BaseException:
-            stories.terminate()
-            raise
+    @staticmethod
+    def add_options(parser: argparse.ArgumentParser) -> None:
+        add = parser.add_argument
+        add("--minutes", type=float, default=MINUTES, help="of each schedule (%(default)s)")
+        add(
+            "--judge", action="store_true", help="only judge the recorded accidents of --seed again"
+        )
+        common.add_release(parser)
 
+    def draw(self) -> list[Case[Plan]]:
+        self._agents = common.agents(self.options)
+        cases: list[Case[Plan]] = [Case(f"accidents-{n}", "accidents", n) for n in SIZES]
+        for number in range(0 if self.options.judge else self.options.count or STORIES):
+            story = plot.draw(self.options.seed, number + 1)
+            cases.append(Case(f"story-{number + 1}", "story", story, str(story)))
+        return cases
 
-def main() -> int:
-    """Run and check; returns 0 without violations."""
-    options = parse()
-    clean_up_on_sigterm()
-    histories = []
-    no_stories = options.judge or options.no_stories
-    try:
-        if not options.judge:
-            say(f"seed {options.seed}, {options.minutes:g} minutes for each number of nodes")
-        places = options.judge or [options.output / f"{options.seed}-{n}" for n in options.nodes]
-        with contextlib.nullcontext() if no_stories else stories_beside(options) as stories:
-            for number, directory in enumerate(places):
-                if options.judge:
-                    history = History.load(directory / "history.json")
-                else:
-                    history = run(options, options.nodes[number], directory)
-                print_result(history, directory)
-                histories.append(history)
-    except (LabError, ControlError) as error:
-        say(f"FAILED: {error}")
-        return 1
-    except KeyboardInterrupt:
-        say("interrupted; the lab was removed")
-        return 130
-    stories_failed = stories is not None and stories.returncode != 0
-    print(f"chaos: {figures(histories)}{'; stories have FAILED, see above' * stories_failed}")
-    return 1 if stories_failed or any(map(judge.violations, histories)) else 0
+    def play(self, name: str, first: Case[Plan], cases: Iterator[Case[Plan]]) -> Iterator[Result]:
+        for case in cases:
+            yield self._play(name, case)
+
+    def _play(self, name: str, case: Case[Plan]) -> Result:
+        logs = self.logs(case)
+        if isinstance(case.plan, plot.Story):
+            found = play_story(
+                case.plan, name, self._agents, logs, lambda text: say(f"{case.name}: {text}")
+            )
+            return Result(f"{len(case.plan.steps)} steps", found)
+        if not self.options.judge:
+            run(self.options, f"{name}n{case.plan}", case.plan, self._agents, logs)
+        history = History.load(logs / "history.json")
+        report.write(logs / "report.html", history)
+        violations = list(map(str, judge.violations(history)))
+        return Result(f"{figures(history)}; {logs / 'report.html'}", violations)
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.exit(suite.main(Chaos))

@@ -3,6 +3,8 @@
 
 import sys
 
-from faults.run import main
+from harness import suite
 
-sys.exit(main())
+from faults.run import Matrix
+
+sys.exit(suite.main(Matrix))

@@ -403,4 +403,5 @@ LATE = Row(
     custom_runner=lambda tester, row: DelayedWrites(tester, row.id, KILL).run_delayed(),
 )
 ROWS = [*(_row(name, action, False) for name in SIGNALS for action in ACTIONS), LATE]
-THOROUGH = [_row(name, action, True) for name in SIGNALS for action in ACTIONS]
+# A reload consists of the same steps as a repair.
+THOROUGH = [_row(name, action, True) for name in SIGNALS for action in ACTIONS if action != RELOAD]

@@ -96,7 +96,7 @@ def verdict(cell: Cell) -> str:
 def write(
     directory: Path, agents: list[Agent], rows: list[Row], cells: list[Cell], about: str
 ) -> None:
-    """Write faults.html and faults.json; `about` describes conditions and duration."""
+    """Write faults.html and faults.json; `about` describes the conditions."""
     # In the order of the tables, not of execution.
     places = {name: i for i, name in enumerate([*(a.name for a in agents), *(r.id for r in rows)])}
     ordered = sorted(cells, key=lambda cell: (places[cell.row], places[cell.agent]))

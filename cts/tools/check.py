@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Run the given C unit tests and pytest at the same time. The last line has the counts."""
+"""Run the given C unit tests and parts of pytest's tests. The last line has the counts."""
 
 import argparse
 import json
@@ -8,15 +8,30 @@ import re
 import subprocess
 import sys
 from collections import Counter, defaultdict
+from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from xml.etree import ElementTree
 
+from harness import journal
+from lab.state import BUILD
+from pytest import ExitCode
+
 from tools import promises, work_units
 from tools.work_units import SECONDS, TESTS
 
-# Tests mostly wait, so five for two processors run at the same time.
-AT_ONCE = 5 * (os.cpu_count() or 1) // 2
+_PROCESSORS = os.cpu_count() or 1
+# The markers of each part, and how many of its tests run at once on each processor. Tests mostly wait,
+# most of the thorough ones have no cluster, and a lab of machines keeps a processor busy.
+PARTS = {
+    "basic": ("basic", 2.5),
+    "promises": ("not machines", 2.5),
+    "thorough": ("not basic and not long", 4),
+    "long": ("long and not manual and not machines", 2.5),
+    "manual": ("manual", 2.5),
+    "machines": ("machines and not setup", 1),
+    "setup": ("setup", 1),
+}
 PYTEST = [sys.executable, "-m", "pytest"]
 # The first process compiles the tests for all others.
 WITH_BYTECODE = os.environ | {"PYTHONDONTWRITEBYTECODE": ""}
@@ -36,14 +51,14 @@ def failed_tests(output: str) -> set[str]:
     return set(_FAILED.findall(output))
 
 
-def run_unit(program: Path, wrapper: list[str]) -> tuple[Count, str]:
+def run_unit(program: Path, wrapper: Sequence[str] = ()) -> tuple[Count, str]:
     """Run one cmocka program; returns its counts and a report. A crash, a timeout and missing output
     count as failures.
     """
     environment = dict(os.environ, CMOCKA_MESSAGE_OUTPUT="STDOUT")
     try:
         done = subprocess.run(
-            [*wrapper, str(program)],
+            [*wrapper, program],
             env=environment,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
@@ -96,10 +111,9 @@ def files_with(mark: str, folder: Path) -> list[Path]:
     return [folder / name for name in names]
 
 
-def run_pytest(options: argparse.Namespace) -> Count:
-    """Run pytest as the command line says, and read its report."""
-    report, mark = options.report, options.mark
-    report.parent.mkdir(parents=True, exist_ok=True)
+def run_pytest(options: argparse.Namespace, part: str, more: list[str]) -> Count:
+    """Run the tests of a part that the command line selects, and read pytest's report."""
+    report, (mark, share) = options.reports / f"{part}.xml", PARTS[part]
     report.unlink(missing_ok=True)
     tests = options.only.split() or (
         promises.tests(options.on_debian13) if options.promises else files_with(mark, TESTS)
@@ -107,8 +121,10 @@ def run_pytest(options: argparse.Namespace) -> Count:
     command = [*PYTEST, f"--junit-xml={report}", "-rfEs", "-m", mark]
     command += ["-p", work_units.__name__, f"--units={report.with_suffix('.units')}"]
     command += [f"--slice={options.slice}"]
-    command += ["-n", str(options.at_once), "--dist", "loadscope", "--no-loadscope-reorder"]
-    command += [*tests, *options.pytest.split()]
+    command += ["-n", str(options.at_once or int(share * _PROCESSORS)), "--no-loadscope-reorder"]
+    # Each test of the part `setup` has its own lab.
+    command += [f"--dist={'worksteal' if part == 'setup' else 'loadscope'}"]
+    command += [*more, *tests, *options.pytest.split()]
     done = subprocess.run(command, check=False)
     if not report.exists():
         return Count(failed=1)
@@ -123,44 +139,72 @@ def run_pytest(options: argparse.Namespace) -> Count:
         skipped = int(suite.get("skipped", 0))
         ran = int(suite.get("tests", 0))
         count.update(Count(passed=ran - bad - skipped, failed=bad, skipped=skipped))
-    if options.promises and count["skipped"]:
-        print("The test of a promise must not be skipped: it counts as failed.")
-        count["failed"] += count.pop("skipped")
-    if done.returncode != 0 and count["failed"] == 0:
+    # All tests may have passed earlier, or belong to other parts.
+    if done.returncode not in (ExitCode.OK, ExitCode.NO_TESTS_COLLECTED) and count["failed"] == 0:
         count["failed"] = 1
     return count
+
+
+def run_resuming(options: argparse.Namespace) -> tuple[Count, str]:
+    """Run what an earlier run of the same command has left; returns the counts and a remark."""
+    arguments = {k: v for k, v in vars(options).items() if k not in ("at_once", "afresh")}
+    total, kept = Count(), []
+    with journal.opened("check", arguments, options.afresh) as book:
+        # pytest starts a new process for one that has crashed, which must select the same tests.
+        passed = options.reports / f"{book.file.name}.passed"
+        passed.write_text(json.dumps(list(book.values)))
+        print(f"parts: {' '.join(options.part)}{book.remark(book.values)}", flush=True)
+        for part in options.part:
+            left_out = options.reports / f"{part}.kept"
+            left_out.write_text("[]")
+            total.update(
+                run_pytest(options, part, [f"--journal={book.file}", f"--passed={passed}"])
+            )
+            kept += json.loads(left_out.read_text())
+        total.update(book.values[test] for test in kept)
+        if total["failed"]:
+            print("The same command runs only what has not passed.")
+        else:
+            book.end()
+        return total, book.remark(kept)
 
 
 def main() -> int:
     """Run the tests that the command line selects."""
     parser = argparse.ArgumentParser(description=__doc__)
     add = parser.add_argument
-    add("--report", type=Path, required=True, help="JUnit file of pytest, named after the target")
-    add("--wrapper", default="", help="run unit tests under this command, such as valgrind")
-    add("--only-unit", action="store_true", help="do not run pytest")
-    add("--mark", default="", help="select tests by marker, like pytest -m")
+    add("--part", action="append", choices=PARTS, required=True, help="may be repeated")
+    add("--reports", type=Path, default=BUILD / "check", help="the directory for JUnit's files")
+    add("--resume", action="store_true", help="leave out what has passed in an unfinished run")
+    add("--afresh", action="store_true", help="forget that run")
     add("--only", default="", help="files, folders or tests for pytest; all if none")
     add("--promises", action="store_true", help=f"only the tests of {promises.TABLE.name}")
     add("--on-debian13", action="store_true", help="of that table, the tests for Debian 13")
     add("--slice", default="1/1", help="only slice K of N, such as 2/3")
     add("--pytest", default="", help="further arguments for pytest")
-    add("--at-once", type=int, default=AT_ONCE, help="number of pytest's processes")
+    add("--at-once", type=int, help="number of pytest's processes")
     add("--remember", action="store_true", help=f"store the files' durations in {SECONDS.name}")
     add("tests", nargs="*", type=Path, help="unit test programs")
     arguments = parser.parse_args()
 
-    total = Count()
-    wrapper = arguments.wrapper.split()
+    total, remark = Count(), ""
+    arguments.reports.mkdir(parents=True, exist_ok=True)
     with ThreadPoolExecutor(os.cpu_count()) as pool:
-        unit_tests = pool.map(lambda program: run_unit(program, wrapper), arguments.tests)
-        if not arguments.only_unit:
-            total.update(run_pytest(arguments))
+        unit_tests = pool.map(run_unit, arguments.tests)
+        if arguments.resume:
+            total, remark = run_resuming(arguments)
+        else:
+            for part in arguments.part:
+                total.update(run_pytest(arguments, part, []))
         # The reasons for skipped tests stand last.
         for count, report in sorted(unit_tests, key=lambda result: result[0]["skipped"]):
             total.update(count)
             print(report)
+    if arguments.promises and total["skipped"]:
+        print("The test of a promise must not be skipped: it counts as failed.")
+        total["failed"] += total.pop("skipped")
     skipped = f", {total['skipped']} skipped" if total["skipped"] else ""
-    print(f"{total['passed']} passed, {total['failed']} failed{skipped}")
+    print(f"{total['passed']} passed, {total['failed']} failed{skipped}{remark}")
     return 1 if total["failed"] or not total["passed"] else 0
 
 

@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Shows PostgreSQL with replicated data: what a client sees when a node fails.
+"""Measures what a client of a replicated PostgreSQL sees when a node fails.
 
-`make demo-postgresql` kills the active one of three nodes once. `make bench-postgresql` repeats each
-fault on three nodes and on two, and prints a table; all figures are written to build/postgresql. The
-exit code is 0 only if no acknowledged commit was lost and all nodes replicated at the end. With
-SIZES=1 it compares the failover of an empty database with that of a large one in the same cluster.
+`make bench OF=postgresql` repeats each fault on three nodes and on two, and prints a table; all figures
+are written to build/postgresql. The exit code is 0 only if no acknowledged commit was lost and all nodes
+replicated at the end. With --sizes it compares the failover of an empty database with that of a large
+one in the same cluster.
 """
 
 import argparse
@@ -20,13 +20,14 @@ from harness.agent_runner import AGENTS, BUILD
 from harness.postgresql_two_nodes import CASES, Case, kill_standby
 from harness.progress import logs_kept_on_error, say
 from harness.replicated_postgresql import FAULTS, Result
+from harness.suite import positive
 from lab.aws.client import ControlError
 from lab.handle import Lab
 from lab.state import LabError, clean_up_on_sigterm
 
 OUTPUT = BUILD / "postgresql"
-DEMO = "active node killed"
-LARGE = f"{DEMO}, {large_database.DESCRIPTION}"
+KILLED = "active node killed"
+LARGE = f"{KILLED}, {large_database.DESCRIPTION}"
 PAUSE_BETWEEN_ROWS_S = 0.005
 ON_TWO_NODES = (
     "planned move",
@@ -66,7 +67,7 @@ def run(name: str, nodes: int, faults: list[str], results: list[Result]) -> None
         for fault in faults:
             if fault == LARGE:
                 say(f"each node has at least {large_database.grow(lab)} spare segments")
-            case = MEASURED[nodes][DEMO if fault == LARGE else fault]
+            case = MEASURED[nodes][KILLED if fault == LARGE else fault]
             results.append(writer.observe(fault, case.fault, case.fails_over))
 
 
@@ -87,37 +88,29 @@ def table(results: dict[int, list[Result]]) -> Iterator[str]:
                 )
 
 
-def summary(result: Result) -> Iterator[str]:
-    """Yield what happened, in sentences."""
-    yield f"{result.victim} was active and lost its power. {result.heir} is active now."
-    yield f"For {result.outage_s:.1f} s no commit succeeded."
-    yield f"{result.acknowledged} commits were acknowledged before and after; lost: {len(result.lost)}."
-    yield f"{result.victim} was fenced, has booted, and replicates from {result.heir}."
-
-
 def main() -> int:
-    """Run the demo or the measurement; returns 0 if no acknowledged commit was lost."""
+    """Run the measurement; returns 0 if no acknowledged commit was lost."""
     parser = argparse.ArgumentParser(description=__doc__.split("\n", 1)[0])
-    parser.add_argument("--runs", type=int, help="repeat each fault so many times")
+    parser.add_argument("--runs", type=positive, default=3, help="of each fault (%(default)s)")
     parser.add_argument("--nodes", type=int, choices=(3, 2), help="only so many nodes")
-    parser.add_argument("--sizes", action="store_true", help=f"compare '{DEMO}' with '{LARGE}'")
+    parser.add_argument("--sizes", action="store_true", help=f"compare '{KILLED}' with '{LARGE}'")
     names = list(MEASURED[3] | MEASURED[2])
     parser.add_argument("--faults", choices=names, nargs="+", default=names)
     parser.add_argument(
-        "--lab", default="pg_demo", metavar="NAME", help="the lab's name (%(default)s)"
+        "--lab", default="pg_bench", metavar="NAME", help="the lab's name (%(default)s)"
     )
     arguments = parser.parse_args()
     clean_up_on_sigterm()
     OUTPUT.mkdir(parents=True, exist_ok=True)
-    sizes = [arguments.nodes] if arguments.nodes else list(MEASURED) if arguments.runs else [3]
+    sizes = [arguments.nodes] if arguments.nodes else list(MEASURED)
     results: dict[int, list[Result]] = {nodes: [] for nodes in sizes}
     failed = False
     try:
         for nodes, observed in results.items():
             chosen = [name for name in arguments.faults if name in MEASURED[nodes]]
-            faults = chosen * arguments.runs if arguments.runs else [DEMO]
+            faults = chosen * arguments.runs
             if arguments.sizes:
-                faults = sorted([DEMO, LARGE] * (arguments.runs or 1))
+                faults = sorted([KILLED, LARGE] * arguments.runs)
             if faults:
                 run(arguments.lab, nodes, faults, observed)
     except (LabError, ControlError) as error:
@@ -126,8 +119,7 @@ def main() -> int:
     flat = [(nodes, result) for nodes, observed in results.items() for result in observed]
     figures = [{"nodes": nodes, **asdict(result)} for nodes, result in flat]
     (OUTPUT / "results.json").write_text(json.dumps(figures, indent=1) + "\n")
-    summaries = (line for _nodes, result in flat for line in summary(result))
-    print("\n".join(table(results) if arguments.runs else summaries))
+    print("\n".join(table(results)))
     return 1 if failed or any(result.lost for _nodes, result in flat) else 0
 
 

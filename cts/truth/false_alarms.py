@@ -146,7 +146,7 @@ def _only_set_up(site: Site, services: list[Service]) -> None:
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(prog="python -m truth.false_alarms", description=__doc__)
+    parser = argparse.ArgumentParser(prog="make truth OF=false-alarms", description=__doc__)
     parser.add_argument("--minutes", type=float, default=MINUTES, help="of the quiet time")
     parser.add_argument(
         "--work",

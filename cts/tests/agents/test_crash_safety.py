@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""A sample of `make crash`, which kills every agent at every point."""
+"""A sample of `make faults OPTIONS=--crash`, which kills every agent at every point."""
 
 from collections.abc import Callable, Iterator
 

@@ -1,9 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Outages of AWS or the metadata service under a cluster that uses all agents: no resource moves.
 
-Each outage takes half a minute in `make check-long`. `make outage MINUTES=20` runs longer ones with
-four nodes. The requests are compared with AWS's quotas, and the figures are written to
-build/check/outage.json.
+Each outage takes half a minute, or OUTAGE_MINUTES, on two nodes, or OUTAGE_NODES. The requests are
+compared with AWS's quotas, and the figures are written to build/check/outage.json.
 """
 
 import json

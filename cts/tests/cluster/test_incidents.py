@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The active node dies during an incident that AWS has had. `make bench-incidents` has the times."""
+"""The active node dies during an incident that AWS has had. `make bench OF=incidents` has the times."""
 
 import json
 from collections.abc import Iterator

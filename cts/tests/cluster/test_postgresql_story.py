@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""A sample of `make chaos-postgresql`: one story on two nodes with drawn names."""
+"""A sample of `make chaos OF=postgresql`: one story on two nodes with drawn names."""
 
 from collections.abc import Iterator
 from pathlib import Path
@@ -32,7 +32,7 @@ def test_story_with_a_failover_ends_without_a_violation(written: tuple[Lab, Writ
     before = wait_healthy(lab)
     steps = [Step(Kind.REPLICATION_CUT, role=1, pause_s=2), Step(Kind.POWER_LOSS)]
     outcome = play(lab, writer, steps, print)
-    assert (outcome.violations, outcome.failed_steps) == ([], 0)
+    assert (outcome.violations, outcome.figures["failed_steps"]) == ([], 0)
     assert wait_healthy(lab) != before
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""One run of each failure of `make watchdog`, without its limits of time."""
+"""One run of each failure of `make chaos OF=watchdog`, without its limits of time."""
 
 import math
 from collections.abc import Callable, Iterator

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""make compare-answers: recorded answers against the lab's AWS on loopback."""
+"""tools.answers: recorded answers against the lab's AWS on loopback."""
 
 import re
 import subprocess
@@ -136,7 +136,7 @@ def test_bad_input_is_named(tmp_path: Path) -> None:
         assert done.returncode == 2
         return done.stderr
 
-    assert "RECORDINGS=DIR" in refusal("")
+    assert "name the directory" in refusal("")
     assert f"{tmp_path} is not a directory with files *.http" in refusal(str(tmp_path))
     (tmp_path / "notes.http").write_text("nothing")
     assert "notes.http is not a recording" in refusal(str(tmp_path))

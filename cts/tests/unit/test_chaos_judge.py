@@ -562,8 +562,8 @@ def test_longest_outages_are_printed(tmp_path: Path) -> None:
 def test_kill_events_without_effect_are_counted_separately(tmp_path: Path) -> None:
     missed = replace(agent_killed(99, "monitor"), nodes=())
     run = replace(FAILED_OVER, missed=(missed,))
-    assert figures([run]) == "1 events, 1 failovers, 0 violations (1 more found no agent to kill)"
-    assert figures([FAILED_OVER]) == "1 events, 1 failovers, 0 violations"
+    assert figures(run).startswith("1 events, 1 failovers (1 more found no agent to kill); longest")
+    assert figures(FAILED_OVER).startswith("1 events, 1 failovers; longest outage: ")
     report.write(tmp_path / "report.html", run)
     page = (tmp_path / "report.html").read_text()
     assert "Not counted, because there was no agent to kill: kill-agent elastic-ip" in page

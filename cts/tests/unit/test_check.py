@@ -71,10 +71,10 @@ def test_left_out(): pytest.skip("no FUSE here")
 """
 
 
-def run_sample(place: Path, *options: str) -> subprocess.CompletedProcess[str]:
-    (place / "test_sample.py").write_text(SAMPLE)
-    command = [sys.executable, "-m", "tools.check", f"--report={place}/sample.xml", "--at-once=2"]
-    command += [f"--only={place}/test_sample.py", *options]
+def run_sample(place: Path, *options: str, text: str = SAMPLE) -> subprocess.CompletedProcess[str]:
+    (place / "test_sample.py").write_text(text)
+    command = [sys.executable, "-m", "tools.check", f"--reports={place}", "--at-once=2"]
+    command += ["--part=thorough", f"--only={place}/test_sample.py", *options]
     return subprocess.run(command, cwd=TESTS.parent, capture_output=True, text=True, check=False)
 
 
@@ -101,6 +101,53 @@ def test_slices_have_each_test_once_and_a_promise_is_not_skipped(tmp_path: Path)
     assert sorted(codes) == [0, 1]
 
 
+FAILS_ONCE = """
+@pytest.fixture
+def lab(request):
+    yield
+    assert request.path.with_name("mended").exists()
+@pytest.mark.own_lab("x")
+def test_teardown(lab): ...
+"""
+
+
+def test_resumed_run_repeats_only_the_unit_that_has_failed(tmp_path: Path) -> None:
+    def run() -> tuple[int, str, list[str]]:
+        (tmp_path / "ran").write_text("")
+        done = run_sample(tmp_path, "--resume", text=SAMPLE + FAILS_ONCE)
+        return done.returncode, done.stdout.splitlines()[-1], [name for name, _ in ran(tmp_path)]
+
+    code, _last, names = run()
+    assert (code, len(names)) == (1, 14)
+    (tmp_path / "mended").touch()
+    code, last, names = run()
+    assert (code, names) == (0, [*(f"test_named[{n}]" for n in range(4)), "test_teardown"])
+    assert last.startswith("13 passed, 0 failed, 1 skipped; 9 from an earlier run")
+    assert len(run()[2]) == 14, "a finished run begins anew"
+
+
+HALF_REMOVED = """
+import pytest
+from lab.handle import Lab
+@pytest.fixture(scope="module")
+def lab(tmp_path_factory):
+    lab = Lab("none")
+    lab.files.dir = tmp_path_factory.mktemp("lab")
+    yield lab
+    raise OSError("the lab is only half removed")
+@pytest.fixture
+def _repaired_lab(): ...
+def test(lab): ...
+"""
+
+
+def test_failed_teardown_of_a_lab_is_reported(tmp_path: Path) -> None:
+    done = run_sample(tmp_path, "--pytest=-p tests.conftest", text=HALF_REMOVED)
+    assert "INTERNALERROR" not in done.stdout
+    assert "OSError: the lab is only half removed" in done.stdout
+    assert done.returncode == 1
+
+
 @pytest.mark.parametrize("value", ["0/3", "4/3", "2", "a/b"])
 def test_wrong_slice_is_refused(value: str) -> None:
     with pytest.raises(ArgumentTypeError, match=f"'{value}': allowed is K/N"):
@@ -118,6 +165,6 @@ def test_skipped_unit_test_is_counted_once_with_its_reason(tmp_path: Path) -> No
     program = tmp_path / "test_x"
     cc = ["cc", "-D_GNU_SOURCE", f"-I{REPOSITORY}/common", "-xc", "-", "-lcmocka", "-o", program]
     subprocess.run(cc, input=source, text=True, check=True)
-    count, report = run_unit(program, [])
+    count, report = run_unit(program)
     assert (count["passed"], count["failed"], count["skipped"]) == (1, 0, 1)
     assert report.endswith("SKIPPED test_x: is_left_out: no VLANs")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The points at which `make crash` kills an agent, and the checks afterwards."""
+"""The points at which `make faults OPTIONS=--crash` kills an agent, and the checks afterwards."""
 
 import hashlib
 from pathlib import Path

@@ -7,6 +7,7 @@ import subprocess
 import pytest
 from harness.pages import all_pages
 from lab.state import REPOSITORY
+from tools.check import PARTS
 
 
 def make(*arguments: str) -> str:
@@ -49,8 +50,16 @@ def test_all_pages_are_installed() -> None:
     assert {page for page in all_pages() if page.parent.name != ".github"} - installed == set()
 
 
-def test_slices_have_all_slow_targets_whole() -> None:
-    words = value("$(foreach each,$(SLICES),$(SLICE_$(each)))").split()
-    assert {"check-long", "check-manual", "check-machines", "check-setup"} <= set(words)
-    parts = [word.removeprefix("PYTEST=--slice=") for word in words if "=" in word]
-    assert parts == [f"{number}/{len(parts)}" for number in range(1, len(parts) + 1)]
+def test_nights_have_all_slow_parts_whole() -> None:
+    script = (REPOSITORY / ".ci" / "night").read_text()
+    slow = set(value("$(SLOW_PARTS)").split())
+    assert slow == set(re.findall(r"PART=(\w+)", script)) == set(PARTS) - {"basic", "promises"}
+    slices = re.findall(r"--slice=(\S+)", script)
+    assert slices == [f"{number}/{len(slices)}" for number in range(1, len(slices) + 1)]
+
+
+@pytest.mark.parametrize(("target", "name"), [("chaos", "OF"), ("check-slow", "PART")])
+def test_unknown_selection_is_refused(target: str, name: str, capfd) -> None:
+    with pytest.raises(subprocess.CalledProcessError):
+        make("--assume-old=deps", "--assume-old=built", target, f"{name}=nothing")
+    assert f'{name}="nothing": allowed' in capfd.readouterr().err

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The drawing of the stories of `make chaos-postgresql`, and its command line."""
+"""The drawing of the stories of `make chaos OF=postgresql`."""
 
 import os
 import subprocess
@@ -7,7 +7,6 @@ import sys
 from itertools import combinations
 
 import pytest
-from chaos.postgresql import parse
 from chaos.postgresql_cluster import draw_names
 from chaos.postgresql_story import ACTIVE, ALL_OFF, FROM_SNAPSHOT, Kind, Step, draw
 from lab.state import REPOSITORY
@@ -32,9 +31,9 @@ def listed(*arguments: str, hash_seed: str) -> str:
 
 
 def test_seed_draws_the_same_story_in_another_run() -> None:
-    alone = listed("--seed=7", "--stories=1", hash_seed="1")
-    assert alone.startswith("story 7:\n")
-    assert alone in listed("--seed=5", "--stories=4", hash_seed="2")
+    alone = listed("--seed=7", "--count=1", hash_seed="1")
+    assert alone.startswith("2-nodes-7\n")
+    assert alone in listed("--seed=5", "--count=4", hash_seed="2")
 
 
 def test_stories_are_short_and_differ(stories: list[list[Step]]) -> None:
@@ -84,21 +83,3 @@ def test_names_are_distinct_and_depend_on_the_seed(nodes: int) -> None:
     assert len({tuple(each["node_hosts"]) for each in drawn}) > 40
     names = [each["node_names"][0] for each in drawn]
     assert any("." in name for name in names) and any(name.isupper() for name in names)
-
-
-@pytest.mark.parametrize(
-    ("argument", "message"),
-    [
-        ("--nodes=5", "--nodes: invalid choice"),
-        ("--stories=0", "--stories: '0' is not allowed; give a number from 1 on"),
-        ("--labs=many", "--labs: 'many' is not allowed; give a number from 1 on"),
-        ("--names=ec2", "--names: 'ec2' is not allowed; give 'plain' or a seed"),
-    ],
-)
-def test_bad_option_is_refused(
-    argument: str, message: str, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(sys, "argv", ["chaos.postgresql", argument])
-    with pytest.raises(SystemExit, match="2"):
-        parse()
-    assert message in capsys.readouterr().err

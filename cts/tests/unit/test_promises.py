@@ -16,8 +16,8 @@ PROMISES = promises.read()
 # The commands of .ci/run that run the tests of the table, and the tests that these can select.
 IN_CI = [
     "make check-promises",
-    "make check-machines PYTEST=--promises",
-    "make debian13 TARGET=check-promises PYTEST=--on-debian13",
+    "make check-slow PART=machines OPTIONS=--promises",
+    "make debian13 TARGET=check-promises OPTIONS=--on-debian13",
 ]
 
 
@@ -80,7 +80,7 @@ def test_tests_exist_and_are_selected():
     assert collected("not machines and not skip and not xfail", on_debian13) == set(on_debian13)
 
 
-def test_ci_runs_the_table_and_each_night_the_thorough_tests():
+def test_ci_runs_the_table_and_each_night_slow_tests():
     lines = (REPOSITORY / ".ci" / "run").read_text().splitlines()
     assert {"set -eu", "make lint", "make check", *IN_CI} <= set(lines)
-    assert "check-thorough" in (REPOSITORY / ".github/workflows/ci.yml").read_text()
+    assert ".ci/night" in (REPOSITORY / ".github/workflows/ci.yml").read_text()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The judges of `make truth` and `make false-alarms` accept the truth, and find each untruth."""
+"""The judges of `make truth` and `make truth OF=false-alarms` accept the truth, and find each untruth."""
 
 from dataclasses import replace
 from typing import Any
@@ -168,10 +168,9 @@ def test_draws_are_selected_by_patterns_and_kinds() -> None:
         draw(1, None, ["standby-unit-masked"], ["nginx"])
 
 
-def test_run_fails_by_a_wrong_or_unplayed_draw() -> None:
-    (one,) = draw(1, 1)
+def test_only_a_wrong_draw_has_violations() -> None:
     hidden = cell(GREEN, NOBODY, BOTH, unknowable=Unknowable.TRIAL)
-    cells = [cell(GREEN, NOBODY, NOBODY), hidden, cell(GREEN, ONE, ONE), None]
-    results = [report.Result(one, each) for each in cells]
-    assert [result.has_failed for result in results] == [False, False, True, True]
-    assert report.table(results).endswith("4 draws: 1 right, 1 unknowable, 1 wrong, 1 not played")
+    results = list(map(report.result, [cell(GREEN, NOBODY, NOBODY), hidden, cell(GREEN, ONE, ONE)]))
+    assert [result.word for result in results] == ["right", "right", "wrong"]
+    rows = report.table([("draw", result) for result in results]).splitlines()[2:]
+    assert [row.split("|")[8].strip() for row in rows] == ["right", "unknowable", "WRONG"]

@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The judge of `make watchdog` accepts right runs, and finds each broken promise."""
+"""The judge of `make chaos OF=watchdog` accepts right runs, and finds each broken promise."""
 
 import math
 from dataclasses import replace
 
 import pytest
+from harness.suite import Result
 from lab.client import Request
 from lab.history import ActivePeriod
 from tools.watchdog import judge, report
@@ -117,36 +118,29 @@ def test_limit_depends_on_ec2(setup, limit_s):
     assert SETUPS[setup].ec2.limit_s(values) == limit_s
 
 
-def result(record: Record) -> report.Result:
-    run = report.Run(record.setup, record.failure, 1)
-    return report.Result(run, record, judge.violations(record))
-
-
 @pytest.mark.parametrize(("takeover_s", "is_right"), [(9.5, True), (10.5, False)])
 def test_side_by_side(takeover_s, is_right):
     quick = replace(LATE_STOP, setup=SETUPS["ec2-quick"], periods=periods(7, takeover_s))
     alone = replace(LATE_STOP, setup=SETUPS["ec2-alone"], periods=periods(7, 9))
     # This failure has no counterpart and does not count.
     unmatched = replace(quick, failure=FAILURES["stop-hangs"], periods=periods(7, 20))
-    results = [result(record) for record in (quick, alone, unmatched)]
-    assert report.is_right(results) is is_right
-    assert f"is {takeover_s} s with a watchdog and 9.0 s without" in report.text(results)
+    whole = report.whole([report.result(record) for record in (quick, alone, unmatched)])
+    assert (whole.word == "right") is is_right
+    assert f"is {takeover_s} s with a watchdog and 9.0 s without" in str(whole)
 
 
-def test_report_has_wrong_runs_and_errors():
-    right, slow = result(FAILOVER), result(WRONG["the outage took 26.0 s; the limit is 25 s"])
-    results = [right, slow, report.Result(right.run, None, ["the lab did not start"])]
-    lines = report.text(results).splitlines()
+def test_table_has_right_and_wrong_runs():
+    records = FAILOVER, WRONG["the outage took 26.0 s; the limit is 25 s"]
+    results = [*map(report.result, records), Result(error="the lab did not start")]
+    lines = report.whole(results).summary.splitlines()
     row = [cell.strip() for cell in lines[2].strip("|").split("|")]
     assert row == [
         "two-nodes",
         "cut-off",
-        "1 of 3",
+        "1 of 2",
         "22.0 / 24.0 / 26.0",
         "25",
         "21.0",
         "7.0",
         "50.0",
     ]
-    assert lines[-2:] == ["WRONG two-nodes.cut-off.1: the lab did not start", "1 right, 2 wrong"]
-    assert not report.is_right(results)

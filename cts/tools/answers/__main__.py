@@ -61,11 +61,11 @@ def report(lab: simulated.Simulated, recorded: list[Recording]) -> str:
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(prog="make compare-answers", description=__doc__)
+    parser = argparse.ArgumentParser(prog="python -m tools.answers", description=__doc__)
     parser.add_argument("directory", metavar="RECORDINGS", help="a directory with files *.http")
     directory = parser.parse_args().directory
     if not directory:
-        parser.error("name the directory: make compare-answers RECORDINGS=DIR")
+        parser.error("name the directory of the recordings")
     try:
         recorded = recordings.read_all(Path(directory))
     except (OSError, recordings.RecordingError) as error:

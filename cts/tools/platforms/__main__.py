@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Build the agents for other platforms, and run the unit tests and a failover with each build.
 
-`make check-platforms` and `make check-arm64` run this as root. Each platform has a directory in
+`make check-platforms` runs this as root. Each platform has a directory in
 build/platforms. Programs that need an emulator run only the unit tests.
 """
 
@@ -102,9 +102,9 @@ def main() -> int:
     names = arguments.platforms or list(conda.DISTRIBUTIONS)
     for name in names:
         if name not in PLATFORMS:
-            parser.error(f'PLATFORM="{name}": no such platform, only {", ".join(PLATFORMS)}')
+            parser.error(f'"{name}": no such platform, only {", ".join(PLATFORMS)}')
     if not arguments.no_lab and names != [arm64.NAME] and os.geteuid() != 0:
-        parser.error("the lab needs root; with NO_LAB=1 the unit tests are the last step")
+        parser.error("the lab needs root; with --no-lab the unit tests are the last step")
     clean_up_on_sigterm()
     reports: dict[str, list[str]] = {name: [] for name in names}
     failed = 0

@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""`make watchdog`: failures in clusters whose nodes fence themselves by a watchdog."""
+"""`make chaos OF=watchdog`: failures in clusters whose nodes fence themselves by a watchdog."""

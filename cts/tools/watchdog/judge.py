@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from harness.audit import two_owners
 
 from tools.watchdog.failures import Loser
-from tools.watchdog.record import Record
+from tools.watchdog.record import Record, Times
 from tools.watchdog.setups import EC2_ALONE, QUICK
 
 # Takeovers of one cluster differ by this much, with the phases of Corosync's token and of the fence
@@ -99,13 +99,13 @@ class SideBySide:
         return abs(self.with_watchdog_s - self.without_s) <= SAME_TIME_S
 
 
-def side_by_side(records: list[Record]) -> SideBySide | None:
+def side_by_side(runs: list[Times]) -> SideBySide | None:
     """Compare the failures that ran with and without a watchdog; None if there are none."""
-    timed = [(record, time) for record in records if (time := record.takeover_s) is not None]
-    sides = (QUICK, EC2_ALONE)
-    quick, alone = ({r.failure.name for r, _time in timed if r.setup is side} for side in sides)
+    timed = [(run, run.takeover_s) for run in runs if run.takeover_s is not None]
+    sides = (QUICK.name, EC2_ALONE.name)
+    quick, alone = ({r.failure for r, _time in timed if r.setup == side} for side in sides)
     if not quick & alone:
         return None
-    common = [(record, time) for record, time in timed if record.failure.name in quick & alone]
-    medians = (statistics.median(time for r, time in common if r.setup is side) for side in sides)
+    common = [(run, time) for run, time in timed if run.failure in quick & alone]
+    medians = (statistics.median(time for r, time in common if r.setup == side) for side in sides)
     return SideBySide(*medians)

@@ -2,12 +2,25 @@
 """The observations of one run, and the times that follow from them."""
 
 from dataclasses import dataclass
+from typing import NamedTuple
 
 from lab.client import Request
 from lab.history import ActivePeriod
 
 from tools.watchdog.failures import Failure
 from tools.watchdog.setups import Setup
+
+
+class Times(NamedTuple):
+    """What the table has of a run."""
+
+    setup: str
+    failure: str
+    limit_s: float
+    outage_s: float | None  # 0 if no request was lost
+    takeover_s: float | None
+    reserve_s: float | None
+    back_s: float | None  # None if no node went down
 
 
 @dataclass(frozen=True)
@@ -67,6 +80,8 @@ class Record:
         return max(lost, default=None)
 
     @property
-    def back_s(self) -> float | None:
-        """From the failure until all nodes were online again."""
-        return None if self.back is None else self.back - self.failed
+    def times(self) -> Times:
+        outage_s = 0 if self.last_loss_s is None else self.outage_s
+        back_s = self.back - self.failed if self.back is not None and self.went_down else None
+        names = self.setup.name, self.failure.name
+        return Times(*names, self.limit_s, outage_s, self.takeover_s, self.reserve_s, back_s)

@@ -49,12 +49,11 @@ class Ec2:
 
 @dataclass(frozen=True)
 class Setup:
-    """A cluster with one behaviour of EC2, and how often each failure is played in it."""
+    """A cluster with one behaviour of EC2."""
 
     name: str
     layout: Layout
     ec2: Ec2
-    runs: int = 3
 
 
 def _stop_slowly(lab: Lab) -> None:
@@ -77,7 +76,7 @@ EC2_ALONE = Setup("ec2-alone", Layout("ec2", 2, by_watchdog=False, by_ec2=True),
 SETUPS = {
     setup.name: setup
     for setup in (
-        Setup("two-nodes", Layout("two", 2, by_watchdog=True, by_ec2=False), CLOSED, runs=5),
+        Setup("two-nodes", Layout("two", 2, by_watchdog=True, by_ec2=False), CLOSED),
         Setup("three-nodes", Layout("three", 3, by_watchdog=True, by_ec2=False), CLOSED),
         QUICK,
         Setup("ec2-slow", _LEVELS, _SLOW),
