@@ -44,24 +44,6 @@ REQUEST_FIELDS = (
 
 
 @dataclass(frozen=True)
-class Observations:
-    """The observations of an executed cell, for the report."""
-
-    code: int
-    wanted_code: int
-    reason: str
-    seconds: float | None
-    deadline_s: float
-    peak_kib: int | None
-    calls: tuple[str, ...]
-    writes: tuple[str, ...]
-    owners: tuple[str, ...]
-    wanted_owners: tuple[str, ...]
-    # Details for debugging; only set if the cell is wrong.
-    evidence: str = ""
-
-
-@dataclass(frozen=True)
 class Cell:
     """One cell of the matrix and its result."""
 
@@ -71,7 +53,7 @@ class Cell:
     # The reason why the combination is not applicable; nothing was run then.
     not_applicable: str | None = None
     wrong: tuple[str, ...] = ()
-    seen: Observations | None = None
+    evidence: str = ""  # details for debugging; only set if the cell is wrong
 
     def __str__(self) -> str:
         said = self.not_applicable or "\n    ".join(("", *self.wrong)) or "right"
@@ -333,25 +315,7 @@ def check_result(agent: str, row: str, result: Result, wanted: Required) -> Cell
         why = f"valgrind does not support the system call {', '.join(unknown)}"
         return Cell(agent, row, result.action, not_applicable=why)
     wrong = tuple(text for check in CHECKS for text in check(result, wanted))
-    outcome, figures = result.outcome, result.figures
-    # A connection that broke early has neither an action nor a service.
-    calls = Counter(
-        entry["action"] or entry["service"] or "no request" for entry in outcome.requests
-    )
-    seen = Observations(
-        code=outcome.code,
-        wanted_code=wanted.code,
-        reason=result.operator_lines.removeprefix(REASON),
-        seconds=figures.seconds if figures else None,
-        deadline_s=result.deadline_s,
-        peak_kib=figures.peak_kib if figures else None,
-        calls=tuple(f"{name} x{times}" if times > 1 else name for name, times in calls.items()),
-        writes=tuple(result.writes),
-        owners=tuple(sorted(map(str, result.owners))),
-        wanted_owners=tuple(sorted(map(str, wanted.owners))),
-        evidence=_evidence(result, wanted) if wrong else "",
-    )
-    return Cell(agent, row, result.action, wrong=wrong, seen=seen)
+    return Cell(agent, row, result.action, None, wrong, _evidence(result, wanted) if wrong else "")
 
 
 def _evidence(result: Result, wanted: Required) -> str:

@@ -63,11 +63,11 @@ class ConcurrentAgents:
         parameters = self.agent.parameters(self.lab) | {"api_timeout": PATIENCE}
         self.runner = Runner(self.lab, self.agent.name, **parameters)
 
-    def run_few(self, times: int = TIMES) -> Iterator[Cell]:
+    def run_few(self) -> Iterator[Cell]:
         """M1: several agents at one resource, on one node and on two."""
-        for turn in range(1, times + 1):
+        for turn in range(1, TIMES + 1):
             yield self._cell(f"start and two monitors {turn}", self._on_one_node())
-        for turn in range(1, times + 1):
+        for turn in range(1, TIMES + 1):
             if self.agent.at_aws:
                 yield self._cell(f"starts on two nodes {turn}", self._on_two_nodes())
         if not (self.agent.at_aws):
@@ -253,14 +253,3 @@ ROWS = [
         custom_runner=lambda tester, row: ConcurrentAgents(tester, row.id).run_many(),
     ),
 ]
-# Shorter variants.
-ONCE = Row(
-    "M1",
-    "the same once",
-    custom_runner=lambda tester, row: ConcurrentAgents(tester, row.id).run_few(1),
-)
-FEW = Row(
-    "M2",
-    "six resources at once",
-    custom_runner=lambda tester, row: ConcurrentAgents(tester, row.id).run_many(6),
-)

@@ -20,8 +20,6 @@ from faults.rows import Row
 # KiB of data. Programs with these libraries start from about 1700 on. From 3000 on the memory is
 # sufficient, except for requests to several regions at once.
 LIMITS_KIB = (*range(1600, 2800, 75), 3000, 4500, 8000, 32768)
-# Limits at which the program does not start, does not finish, and has enough memory.
-FEW_LIMITS_KIB = (1600, 2050, 32768)
 # Exit code of the dynamic linker when the program cannot be loaded.
 NOT_BEGUN = 127
 OUT_OF_MEMORY = f"{REASON}unknown if clients served: out of memory; check this node with free -m\n"
@@ -70,9 +68,9 @@ class LimitedMemory:
         self.where = self.agent.node(action)
         self.codes: set[int] = set()
 
-    def run(self, limits_kib: tuple[int, ...]) -> Iterator[str]:
+    def run(self) -> Iterator[str]:
         """Run the action under each limit and yield the problems."""
-        for kib in limits_kib:
+        for kib in LIMITS_KIB:
             self._undo()
             files = files_of(self.lab, self.where)
             outcome = self._run(kib)
@@ -131,17 +129,12 @@ def _why_not(tester: AgentTester, action: str) -> str | None:
     return None
 
 
-def run(tester: AgentTester, row: Row, limits_kib: tuple[int, ...] = LIMITS_KIB) -> Iterator[Cell]:
-    """Run all actions of an agent under these limits."""
+def run(tester: AgentTester, row: Row) -> Iterator[Cell]:
+    """Run all actions of an agent under the limits."""
     for action in ACTIONS:
         why = _why_not(tester, action)
-        wrong = () if why else tuple(LimitedMemory(tester, action).run(limits_kib))
+        wrong = () if why else tuple(LimitedMemory(tester, action).run())
         yield Cell(tester.agent.name, row.id, action, not_applicable=why, wrong=wrong)
 
 
 ROWS = [Row("L4", "memory runs out", custom_runner=run)]
-FEW = Row(
-    "L4",
-    "the same for those who have less time",
-    custom_runner=lambda tester, row: run(tester, row, FEW_LIMITS_KIB),
-)

@@ -38,8 +38,6 @@ class Required:
     """The required result of an agent in a cell."""
 
     code: int
-    # The fault blocks a call that the action needs.
-    is_affected: bool
     # The problem and the remedy, in the exit reason or warning.
     says: tuple[str, ...]
     traces: tuple[str, ...]
@@ -180,7 +178,6 @@ def _required_of_loss(agent: Agent, row: Row, loss: Loss, action: str) -> Requir
         says = loss.start_says if action == START else loss.says
     return Required(
         code=code,
-        is_affected=is_affected,
         says=says,
         traces=(),
         asks=_asks(agent, row, action),
@@ -210,7 +207,6 @@ def _required_when_misconfigured(agent: Agent, row: Row, action: str) -> Require
     says = agent.deep_texts if action == DEEP and agent.deep_texts else row.says
     return Required(
         code=codes.get(action, ACTIONS[action].healthy),
-        is_affected=True,
         says=says if action in (MONITOR, DEEP, RELOAD, START) else (),
         traces=(),
         asks=(),
@@ -248,7 +244,6 @@ def required(agent: Agent, row: Row, action: str) -> Required | str:
         code, says = agent.deep_code, agent.deep_texts
     return Required(
         code=code,
-        is_affected=is_affected,
         says=tuple(text.format(**agent.words) for text in says),
         traces=tuple(text.format(**agent.words) for text in row.traces if is_affected),
         asks=_asks(agent, row, action),

@@ -1,13 +1,11 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""`make faults`: the whole fault matrix, and the sample of it that pytest runs."""
+"""`make faults`: the whole fault matrix."""
 
 import argparse
 import traceback
 from collections.abc import Iterator
-from dataclasses import asdict, replace
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import Any
 
 from harness import suite
 from harness.agent_runner import AGENTS as PROGRAMS
@@ -15,12 +13,11 @@ from harness.resource_usage import with_resource_usage
 from harness.suite import Case, Result
 from lab.handle import Lab
 
-from faults import concurrency, crash, low_memory, report
-from faults.agents import ACTIONS, AGENTS, Agent
+from faults import concurrency, crash, low_memory
+from faults.agents import AGENTS, Agent
 from faults.cells import CONDITIONS, NATIVE, AgentTester
-from faults.checks import Cell, Observations
-from faults.requirements import Required, required
-from faults.rows import NOTHING, ROWS, Row
+from faults.checks import Cell
+from faults.rows import ROWS, Row
 
 # The cells use the nodes n1 to n3.
 NODES = 3
@@ -28,36 +25,6 @@ NODES = 3
 CUSTOM_ROWS = [*crash.ROWS, *concurrency.ROWS, *low_memory.ROWS]
 
 type Plan = tuple[Agent, Row]
-
-
-def affects(agent: Agent, row: Row) -> bool:
-    """Return whether the fault of a row affects an agent."""
-    if row.custom_runner is not None or row is NOTHING:
-        return agent.service in row.only
-    cells = [required(agent, row, action) for action in ACTIONS]
-    return any(isinstance(cell, Required) and cell.is_affected for cell in cells)
-
-
-def sample() -> list[tuple[Agent, Row]]:
-    """Return a sample of the matrix that covers every row, and all agents about equally.
-
-    Each row is run with one of the agents that it affects: the one with the fewest rows so far, and
-    in case of a tie the next in the list. New rows are included automatically.
-    """
-    load = dict.fromkeys(range(len(AGENTS)), 0)
-    chosen, turn = [], 0
-    for row in ROWS:
-        order = [(turn + i) % len(AGENTS) for i in range(len(AGENTS))]
-        fit = [index for index in order if affects(AGENTS[index], row)]
-        index = min(fit, key=lambda index: load[index])
-        load[index] += 1
-        turn = index + 1
-        chosen.append((AGENTS[index], row))
-    return sorted(chosen, key=lambda pair: AGENTS.index(pair[0]))
-
-
-def _cell(stored: dict[str, Any]) -> Cell:
-    return replace(Cell(**stored), seen=stored["seen"] and Observations(**stored["seen"]))
 
 
 class Matrix(suite.Suite[Plan]):
@@ -81,7 +48,7 @@ class Matrix(suite.Suite[Plan]):
         # The custom runners need strace and timing, which do not work under a checker.
         rows = ROWS if self.options.under else [*CUSTOM_ROWS, *ROWS]
         return [
-            Case(f"{agent.name}.{row.id}", agent.scenario, (agent, row))
+            Case(f"{agent.name}.{row.id}", agent.scenario, (agent, row), row.what)
             for agent in AGENTS
             for row in (crash.THOROUGH if self.options.crash else rows)
         ]
@@ -95,9 +62,10 @@ class Matrix(suite.Suite[Plan]):
                 # Only the rows about PENDING changes need them.
                 lab.control.settings(quotas=False, insync_delay_s=0)
                 for case in cases:
-                    yield self._play(lab, *case.plan)
+                    yield self._play(lab, case)
 
-    def _play(self, lab: Lab, agent: Agent, row: Row) -> Result:
+    def _play(self, lab: Lab, case: Case[Plan]) -> Result:
+        agent, row = case.plan
         cells: list[Cell] = []
         try:
             tester = AgentTester(lab, agent, self._conditions)
@@ -106,22 +74,13 @@ class Matrix(suite.Suite[Plan]):
             tester.finish()
         except AssertionError:
             cells.append(Cell(agent.name, row.id, "all", wrong=(traceback.format_exc(),)))
+        if wrong := [cell for cell in cells if cell.wrong]:
+            self.logs(case).write_text("".join(f"{cell}\n{cell.evidence}\n" for cell in wrong))
         ran = sum(cell.not_applicable is None for cell in cells)
-        wrong = [str(cell) for cell in cells if cell.wrong]
-        return Result(f"{ran} cells", wrong, figures=list(map(asdict, cells)))
+        reasons = dict.fromkeys(cell.not_applicable for cell in cells if cell.not_applicable)
+        summary = f"{ran} cells" + "".join(f"; not applicable: {why}" for why in reasons)
+        return Result(summary, list(map(str, wrong)), figures=ran)
 
     def report(self, played: list[tuple[Case[Plan], Result]]) -> Result:
-        cells = [_cell(stored) for _case, result in played for stored in result.figures or ()]
-        plans = [case.plan for case, result in played if result.figures]
-        agents = list({agent.name: agent for agent, _row in plans}.values())
-        rows = list({row.id: row for _agent, row in plans}.values())
-        report.write(self.directory, agents, rows, cells, self._conditions.name)
-        ran = [cell for cell in cells if cell.not_applicable is None]
-        counts = f"{len(ran)} cells, {sum(bool(cell.wrong) for cell in ran)} wrong"
-        text = f"{counts}, and {len(cells) - len(ran)} that are not applicable"
-        return Result(
-            f"{text}: {self.directory / 'faults.html'}", [] if ran else ["no cell has run"]
-        )
-
-    def logs(self, case: Case[Plan]) -> Path:
-        return self.directory / "faults.html"
+        ran = sum(result.figures or 0 for _case, result in played)
+        return Result(f"{ran} cells, {self._conditions.name}", [] if ran else ["no cell has run"])

@@ -1,17 +1,15 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""A sample of the fault matrix; `make faults` runs all of it."""
+"""The tester of `make faults` notices misbehaviour, and on_unknown decides the monitors."""
 
 import dataclasses
 from collections.abc import Callable, Iterator
 
 import pytest
-from faults import concurrency, low_memory
 from faults.agents import AGENTS, MONITOR
 from faults.cells import PLAIN, AgentTester
 from faults.requirements import required
-from faults.rows import NOTHING, ROWS, Row
+from faults.rows import NOTHING
 from faults.run import NODES as MATRIX_NODES
-from faults.run import affects, sample
 from harness.lab_names import lab_name
 from harness.ocf import DEGRADED, FAILED, OK
 from lab.handle import Lab
@@ -30,39 +28,6 @@ def tester(labs: Callable[[str], Lab], request: pytest.FixtureRequest) -> Iterat
     tester.finish()
 
 
-@pytest.mark.parametrize(
-    ("tester", "row"),
-    [pytest.param(agent, row, id=f"{agent.name}-{row.id}") for agent, row in sample()],
-    indirect=["tester"],
-)
-def test_row_of_the_matrix(tester: AgentTester, row: Row) -> None:
-    wrong = [cell for cell in tester.run(row) if cell.wrong]
-    assert not wrong, "\n".join(f"{cell}\n{cell.seen.evidence}" for cell in wrong)
-
-
-CUSTOM_ROWS = [
-    ("route-table-vip", concurrency.ONCE),
-    ("route53-record", concurrency.FEW),
-    ("elastic-ip", low_memory.FEW),
-]
-
-
-@pytest.mark.parametrize(
-    ("tester", "row"),
-    [
-        pytest.param(agent, row, id=f"{name}-{row.id}")
-        for name, row in CUSTOM_ROWS
-        for agent in AGENTS
-        if agent.name == name
-    ],
-    indirect=["tester"],
-)
-def test_row_with_custom_runner(tester: AgentTester, row: Row) -> None:
-    cells = list(tester.run(row))
-    assert [str(cell) for cell in cells if cell.wrong] == []
-    assert any(cell.not_applicable is None for cell in cells)
-
-
 @pytest.mark.parametrize(("policy", "code"), [("degraded", DEGRADED), ("ok", OK), ("fail", FAILED)])
 def test_on_unknown_decides_the_recurring_monitor(
     tester: AgentTester, policy: str, code: int
@@ -71,15 +36,6 @@ def test_on_unknown_decides_the_recurring_monitor(
     done = tester.on_unknown(policy)
     assert done.code == code
     assert "IAM denies" in done.reason
-
-
-def test_sample_covers_every_row_and_every_agent() -> None:
-    chosen = sample()
-    assert sorted(row.id for _, row in chosen) == sorted(row.id for row in ROWS)
-    assert all(affects(agent, row) for agent, row in chosen)
-    # Rows that affect all agents are distributed evenly, the others go to the agents they affect.
-    counts = [sum(agent is one for agent, _ in chosen) for one in AGENTS]
-    assert min(counts) >= len(ROWS) // (2 * len(AGENTS))
 
 
 # Commands that a wrapper of the agent runs, and the problem that the checks must then report.

@@ -2,7 +2,6 @@
 """The checks of the fault matrix: each with a result that it must reject."""
 
 import dataclasses
-import json
 import signal
 import subprocess
 import sys
@@ -10,7 +9,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from faults import report
 from faults.agents import ACTIONS, AGENTS, MONITOR, STEPS, STOP, VALIDATE
 from faults.cells import MAX_MEMORY, PLAIN
 from faults.checks import Result, check_result
@@ -64,15 +62,12 @@ def healthy(*requests: dict[str, Any], stderr: str = "") -> Outcome:
 def test_cell_with_nothing_wrong_is_right() -> None:
     cell = checked()
     assert cell.wrong == ()
-    assert cell.seen.code == cell.seen.wanted_code == DEGRADED
-    assert cell.seen.reason == REASON_LINE.removeprefix(REASON).strip()
-    assert cell.seen.evidence == ""
+    assert cell.evidence == ""
 
 
-def test_connection_that_broke_before_its_request_is_listed() -> None:
-    broken = {**ASKED, "service": None, "action": None, "code": None, "fault": "reset"}
-    cell = checked(outcome=dataclasses.replace(WARNED, requests=[ASKED, broken]))
-    assert cell.seen.calls == ("DescribeRouteTables", "no request")
+def test_wrong_cell_has_its_evidence() -> None:
+    evidence = checked(files=["/tmp/left"]).evidence
+    assert "action=DescribeRouteTables" in evidence and "/tmp/left" in evidence
 
 
 WRITE = {**SERVED, "action": "ReplaceRoute"}
@@ -229,21 +224,3 @@ def test_resource_usage_is_measured(tmp_path: Path) -> None:
     assert killed.peak_kib < 64 << 10
     assert exited.cpu_ms > 0
     assert exited.seconds > 0
-
-
-def test_report_shows_all_cells(tmp_path: Path) -> None:
-    fine, wrong = checked(), checked(files=["/tmp/<left>"])
-    why = "the action changes nothing at AWS"
-    not_applicable = dataclasses.replace(fine, seen=None, not_applicable=why)
-    report.write(tmp_path, [ROUTE], [DENIED], [fine, wrong, not_applicable], "under test")
-    page = (tmp_path / "faults.html").read_text()
-    assert "2 cells, 1 right, 1 wrong" in page
-    assert "files left: /tmp/&lt;left&gt;" in page
-    assert why in page
-    # The page has the details of wrong cells.
-    assert "action=DescribeRouteTables" in page
-    assert "<script" not in page
-    assert "http" not in page
-    document = json.loads((tmp_path / "faults.json").read_text())
-    assert [cell["verdict"] for cell in document["cells"]] == ["right", "wrong", "senseless"]
-    assert document["cells"][0]["seen"]["peak_kib"] == 18000
