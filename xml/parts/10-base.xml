@@ -78,9 +78,6 @@
 
   <header of="sheet" en="Parameter sheet: {name}" ja="パラメーターシート: {name}"/>
   <header of="sheet" en="    ocf-aws setup {arguments}" ja="    ocf-aws setup {arguments}"/>
-  <!-- setup_memory.c reads both command lines. -->
-  <header of="sheet" if="installed !recorded_options"
-    en="    # before this change: {installed_options}" ja="    # 変更前: {installed_options}"/>
   <header of="pcs" if="!example" en="The configuration of {name} for pcs. cluster.sh runs it." ja="{name} の設定 (pcs 用)。cluster.sh から実行される。"/>
   <header of="crm" if="!example" en="The configuration of {name} for crmsh. cluster.sh loads it."/>
   <header of="xml" if="!example" en="The configuration of {name}. cluster.sh merges it into that of the cluster." ja="{name} の設定。cluster.sh がクラスターの設定にマージする。"/>

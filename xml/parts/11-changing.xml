@@ -17,7 +17,7 @@
   <add name="names_of_nodes" each="n,a in nodes" value="{n}"/>
   <set name="recorded_nodes" cib="crm_config/*/nvpair[@name='{nodes_property}']"/>
   <set name="recorded_options" cib="crm_config/*/nvpair[@name='{options_property}']"/>
-  <!-- Version 0.3.0 has left no record. These elements tell its services from others with such names. -->
+  <!-- A service may lack the record. These elements tell one of setup from others with such names. -->
   <set name="is_from_setup" cib="constraints/*[@id=concat(@rsc, '-leaves-failing-node')][starts-with(@id, '{prefix}')] |
     constraints/*[@id='{prefix}topology-then-hana' or @id='{prefix}ers-apart-from-ascs' or @id='{prefix}routes-by-tunnel'] |
     resources//nvpair[@value='/run/{prefix}volume-check'] | crm_config/*/nvpair[@name='{options_property}']"/>
@@ -34,14 +34,14 @@
 
   <set name="spans_sites" cib="constraints/rsc_ticket[@rsc='{anchor}'] | nodes//nvpair[@name='region' or @value='gateway']"/>
   <refuse if="has_no_memory !typed.service spans_sites"
-    en="Version 0.3.0 has left some options of {name} only in its file sheet.md. Name that directory by --output, or give all options once."
-    ja="バージョン 0.3.0 で設定した {name} のオプションの一部は、sheet.md にしか残っていません。そのディレクトリを --output で指定するか、今回だけすべてのオプションを指定してください。"/>
+    en="The cluster has no record of the options of {name}. Give all of them once, with their present values; the old sheet.md has the command line."
+    ja="クラスターに {name} のオプションの記録がありません。今回だけ、すべてのオプションを現在の値で指定してください。コマンドラインは以前の sheet.md にあります。"/>
   <refuse if="has_no_memory !typed.service !typed.clients"
-    en="Version 0.3.0 has left some options of {name} only in its file sheet.md. Name that directory by --output. If it is lost, give --clients once, and any --port, --more-ports, --transit-gateway and --target-group."
-    ja="バージョン 0.3.0 で設定した {name} のオプションの一部は、sheet.md にしか残っていません。そのディレクトリを --output で指定してください。残っていない場合は、今回だけ --clients と、使用している --port、--more-ports、--transit-gateway、--target-group を指定してください。"/>
+    en="The cluster has no record of the options of {name}. With their present values, give --clients once, and any --port, --more-ports, --transit-gateway and --target-group; the old sheet.md has the command line."
+    ja="クラスターに {name} のオプションの記録がありません。今回だけ --clients と、使用している --port、--more-ports、--transit-gateway、--target-group を現在の値で指定してください。コマンドラインは以前の sheet.md にあります。"/>
   <notice if="has_no_memory"
-    en="There is no record of the earlier options. Check that none is missing above, such as --clients, --port, --more-ports, --transit-gateway or --target-group."
-    ja="以前のオプションの記録がありません。上の一覧に --clients、--port、--more-ports、--transit-gateway、--target-group などの漏れがないか確認してください。"/>
+    en="There is no record of the earlier options, so those above count as the present ones. Check that none is missing or new, such as --clients, --port, --more-ports, --transit-gateway or --target-group. Change them only after cluster.sh."
+    ja="以前のオプションの記録がないため、上の一覧を現在の設定とみなします。--clients、--port、--more-ports、--transit-gateway、--target-group などに漏れや変更がないか確認してください。値の変更は cluster.sh の実行後に行います。"/>
 
   <add name="fixed" value="service data directory volume samba_user regions ticket booth_ip remote_nodes replica asynchronous
     sid instance_number hana_agent ascs ers example"/>

@@ -148,7 +148,7 @@ recall_from_cluster(struct setup *s)
     setup_give_options(s->p, s->typed, OPTIONS_FACTS);
     PASS_PROBLEM(setup_read_facts(s->t, s->p));
     s->facts = s->p->given;
-    PASS_PROBLEM(setup_recall(s));
+    PASS_PROBLEM(setup_recall(s, nullptr));
     /* A whole command line for a service that the cluster lacks is a fresh start. */
     if (s->earlier != nullptr || variables_get(s->typed, "service") != nullptr) {
         return nullptr;

@@ -71,17 +71,20 @@ struct setup {
     const struct variable *facts;
     const struct variable *typed;   /* the command line */
     const struct variable *written; /* those of the files of an earlier run */
-    const struct variable *former; /* those that this earlier run found installed, but unrecorded */
     const struct variable *earlier; /* the values that omitted options keep */
     const struct variable *options; /* the result */
     bool has_asked;                 /* the terminal has given an option */
 };
 
-/*! \brief Read `written` and `former` from the sheet of the service, if there is one. */
+/*! \brief Read `written` from the sheet of the service, if there is one. */
 const char *setup_read_sheet(struct setup *s);
 
-/*! \brief If the cluster has the service, set `earlier`, and `installed` of the parts. */
-const char *setup_recall(struct setup *s);
+/*!
+ * \brief If the cluster has the service, set `earlier`, and `installed` of the parts
+ *
+ * \param[in] unrecorded  its options if the cluster has no record; nullptr if they are not known
+ */
+const char *setup_recall(struct setup *s, const struct variable *unrecorded);
 
 /*! \brief Combine `typed` and `earlier` to `options`, and give these to the parts. */
 const char *setup_keep_omitted(struct setup *s);

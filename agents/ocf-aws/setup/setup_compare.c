@@ -334,7 +334,7 @@ look(struct setup *s, const char *const *arguments)
     if (cib_read_all(deadline_in(&clock_system, nullptr, CIB_LIMIT_MS, -1), &p->cib, &e) < 0) {
         return pool_format("the cluster cannot be read: %s", e.text);
     }
-    return setup_recall(s);
+    return setup_recall(s, s->written);
 }
 
 static const char *

@@ -1,20 +1,19 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Omitted options keep their values. These come from the first of three sources that has them:
+ * Omitted options keep their values. These come from the first of two sources that has them:
  *
  *   1. the parameters of the resources (<recall>), which an operator may have changed by hand;
- *   2. the command line that cluster.sh has recorded in the cluster;
- *   3. without such a record, as with version 0.3.0, the command line in sheet.md. A new sheet
- *      has the wanted options there, so it keeps the installed ones in a second line.
+ *   2. the command line that cluster.sh has recorded in the cluster.
+ *
+ * The command line in sheet.md counts only for a service that no cluster is known to have.
  */
 #include "setup/plan.h"
 #include "setup/setup.h"
 
 #include <errno.h>
 
-#define A(n, name)  cib_attribute((n), (name))
-#define SHEET_LINE  "\n    ocf-aws setup "
-#define FORMER_LINE "\n    # before this change: "
+#define A(n, name) cib_attribute((n), (name))
+#define SHEET_LINE "\n    ocf-aws setup "
 
 /* Give the parts the facts and these options, and nothing else. */
 static void
@@ -55,13 +54,7 @@ read_sheet(struct setup *s, const char *directory)
         return nullptr;
     }
     line += strlen(SHEET_LINE);
-    PASS_PROBLEM(read_line(s, path, pool_copy(line, strcspn(line, "\r\n")), &s->written));
-    line = strstr(line, FORMER_LINE);
-    if (line == nullptr) {
-        return nullptr;
-    }
-    line += strlen(FORMER_LINE);
-    return read_line(s, path, pool_copy(line, strcspn(line, "\r\n")), &s->former);
+    return read_line(s, path, pool_copy(line, strcspn(line, "\r\n")), &s->written);
 }
 
 const char *
@@ -165,11 +158,10 @@ restore_order_of_nodes(struct setup *s)
 }
 
 const char *
-setup_recall(struct setup *s)
+setup_recall(struct setup *s, const struct variable *unrecorded)
 {
     struct parts *p = s->p;
-    const struct variable *sheet = s->former != nullptr ? s->former : s->written;
-    const struct variable *options = sheet != nullptr ? sheet : s->typed;
+    const struct variable *options = unrecorded != nullptr ? unrecorded : s->typed;
     const char *record = nullptr;
     const char *service = nullptr;
 
@@ -186,7 +178,7 @@ setup_recall(struct setup *s)
     }
     restore_order_of_nodes(s);
     s->facts = variables_with(s->facts, "installed", "yes");
-    if (record[0] == '\0' && s->written == nullptr) {
+    if (record[0] == '\0' && unrecorded == nullptr) {
         s->facts = variables_with(s->facts, "has_no_memory", "yes");
     }
     for (const struct xml_node **n = SELECT(p->root, "part/option[@name = /*/part/recall/@name]");

@@ -106,16 +106,17 @@ def test_service_is_changed_on_another_node_and_removed(operator, form):
     remove(operator, "n1", form)
 
 
-def test_service_of_the_last_release_is_changed_and_removed(operator):
+def test_service_without_a_record_is_changed_and_removed(operator):
     old = release.build(release.FOURTH) / "build/bin/ocf-aws"
     operator.run("n1", str(old), "setup", "--name=web", *WEB, "--clients=10.0.2.0/24")
     operator.run("n1", "sh", "web/cluster.sh", "xml")
-    lost = operator.attempt("n2", "ocf-aws", "setup", "--name=web")
+    lost = operator.attempt("n1", "ocf-aws", "setup", "--name=web")
     assert "give --clients once" in lost.stdout
     start = shlex.quote(server(8080)[0].partition("=")[2])
     assert f"--start {start}" in write(operator, "n2", "guessed", "--clients=10.0.2.0/24")
 
-    write(operator, "n1", "web", "--check-url=http://localhost:8080/")
+    present = ["--clients=10.0.2.0/24", "--more-ports=443"]
+    write(operator, "n1", "web", *present, "--check-url=http://localhost:8080/")
     assert "restart" not in operator.run("n1", "sh", "web/cluster.sh")
     assert 'name="check_url"' in configuration(operator)
     assert "--clients 10.0.2.0/24 --more-ports 443" in write(operator, "n2", "later")
@@ -123,7 +124,7 @@ def test_service_of_the_last_release_is_changed_and_removed(operator):
 
 
 def test_service_without_a_target_group_keeps_its_rules_and_is_removed(operator):
-    old = release.build(release.FOURTH) / "build/bin/ocf-aws"
+    old = release.build(release.FIFTH) / "build/bin/ocf-aws"
     options = [*WEB, "--probe-port=3998", "--clients=10.0.2.0/24"]
     operator.run("n1", str(old), "setup", "--name=web", "--output=open", *options)
     operator.run("n1", "sh", "open/cluster.sh", "xml")

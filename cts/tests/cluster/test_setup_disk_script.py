@@ -222,12 +222,13 @@ def test_disk_of_version_0_3_0_is_kept_and_removed(node):
     assert node.sh(f"{mount} /srv/shop; cat /srv/shop/orders") == "10\n11\n"
 
 
-def test_change_of_version_0_3_0_survives_another_run_of_setup(node):
+def test_clients_of_a_service_without_a_record_are_given_once_and_then_changed(node):
     old = release.build(release.FOURTH) / "build/bin/ocf-aws"
     node.setup("--service postgresql --clients 10.0.2.0/24", old)
     node.sh("sh shop/node.sh; sh shop/cluster.sh xml")
-    for _ in range(3):
-        node.setup("--clients 10.0.4.0/24")
+    node.setup("--clients 10.0.2.0/24")
+    node.sh("sh shop/node.sh; sh shop/cluster.sh xml")
+    node.setup("--clients 10.0.4.0/24")
     node.sh("sh shop/node.sh; sh shop/cluster.sh xml")
     rules = node.sh("cat /srv/shop/postgresql/pg_hba.conf")
     assert "all 10.0.4.0/24" in rules and "all 10.0.2.0/24" not in rules
