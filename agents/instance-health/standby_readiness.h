@@ -6,7 +6,7 @@
 
 /*
  * Shows in node attributes whether this node could take over the cluster's AWS resources. Location
- * rules and nodes of older versions read them.
+ * rules read them.
  *
  *   ready-RESOURCE           "1", or "0: REASON"
  *   #aws-can-start-RESOURCE  "1" if the only reason is that another node cannot be fenced. A

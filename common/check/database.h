@@ -7,7 +7,7 @@
 
 /*
  * For the files database*.c only. Each node asks its own PostgreSQL. What must be compared with
- * other nodes, it reports as findings with the id "fact", which earlier versions pass over:
+ * other nodes, it reports as findings with the id "fact":
  *
  *   kind              name          value                  other values
  *   database-role     role          "active" or "standby"

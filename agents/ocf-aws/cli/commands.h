@@ -9,7 +9,6 @@
     X(status)                                                                                      \
     X(check)                                                                                       \
     X(switchover)                                                                                  \
-    X(switchover_unchecked)                                                                        \
     X(drain)                                                                                       \
     X(undrain)                                                                                     \
     X(stop)                                                                                        \

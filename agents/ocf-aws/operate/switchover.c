@@ -85,35 +85,3 @@ const struct command command_switchover = {
     .options = TAKES(TO) | TAKES(DRY_RUN) | TAKES(FORCE) | TAKES(TIMEOUT),
     .run = run,
 };
-
-/* For `postgresql switchover`, which has its own checks, and works whatever `status` says. */
-static enum status
-switch_over_unchecked(struct operation *op)
-{
-    const char *to = op->call->option[OPTION_TO] == nullptr ? "" : op->call->option[OPTION_TO];
-    const struct service *s = nullptr;
-    const char *why = nullptr;
-    struct move m = {};
-
-    STEP(operation_look(op));
-    STEP(operation_node(op, to, &(const struct xml_node *){nullptr}));
-    STEP(operation_service(op, op->call->argument, &s));
-    STEP(operation_take_turn(op, s->name));
-    STEP(operation_service(op, op->call->argument, &s));
-    why = move_plan(op, s, to, &m);
-    why = why == nullptr ? move_would_return(op, s, to) : why;
-    return why == nullptr ? move_run(op, &m) : operation_give_up(op, why);
-}
-
-static enum status
-run_unchecked(struct terminal *t, const struct call *call)
-{
-    return operation_run(t, call, "switchover", switch_over_unchecked);
-}
-
-const struct command command_switchover_unchecked = {
-    .name = "switchover-unchecked",
-    .argument = {"SERVICE", "サービス"},
-    .options = TAKES(TO) | TAKES(DRY_RUN),
-    .run = run_unchecked,
-};

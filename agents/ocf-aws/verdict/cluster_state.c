@@ -185,9 +185,6 @@ take_text(struct overview *o, const char *node, const char *name, const char *va
         FINDING(list, "address-silent", "resource", rest, "from", node, "text", fault);
     } else if (rest != nullptr && doubt != nullptr) {
         FINDING(list, "address-untested", "resource", rest, "on", node, "text", doubt);
-    } else if ((rest = after(name, "ready-")) != nullptr && fault != nullptr &&
-               snapshot_report(o->snapshot, node) == nullptr) {
-        FINDING(list, "not-ready", "resource", rest, "on", node, "text", fault);
     } else if (((rest = after(name, "fencing-")) != nullptr ||
                 (rest = after(name, "restart-")) != nullptr) &&
                placement_node(o, rest) != nullptr) {
@@ -270,9 +267,9 @@ check_failures(struct overview *o, const char *node)
 }
 
 /*
- * Agents of other providers and of older versions have only their exit reason. Pacemaker keeps it
- * after the fault, so it counts until the resource has a later result. Versions up to 0.3.0 mark
- * the end of a fault with the digest 0.
+ * Agents of other providers, and ours on a node without a report, have only their exit reason.
+ * Pacemaker keeps it after the fault, so it counts until the resource has a later result. A CIB
+ * that version 0.3.0 has written marks the end of a fault with the digest 0.
  */
 static void
 check_degraded(struct overview *o, const char *node)
@@ -285,10 +282,10 @@ check_degraded(struct overview *o, const char *node)
 
     for (size_t i = 0; ops[i] != nullptr; i++) {
         const char *id = resource_id(xml_parent(ops[i]));
-        bool is_new_agent = cib_is(xml_parent(ops[i]), "provider", "aws") &&
-                            snapshot_report(o->snapshot, node) != nullptr;
+        bool has_own_report = cib_is(xml_parent(ops[i]), "provider", "aws") &&
+                              snapshot_report(o->snapshot, node) != nullptr;
 
-        if (!is_new_agent && placement_is_on(o, id, node) &&
+        if (!has_own_report && placement_is_on(o, id, node) &&
             !has_attribute(o, node, FAULT_ATTRIBUTE_PREFIX, id)) {
             FINDING(&o->findings, "degraded", "resource", id, "on", node, "error",
                     failed_operation_reason(ops[i]), "advice",

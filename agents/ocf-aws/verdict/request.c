@@ -11,7 +11,7 @@
 
 constexpr int POLL_MS = 500;
 
-/* A node's monitor sees the request within its interval. One of an older version never answers. */
+/* A node's monitor sees the request within its interval. */
 constexpr int FIRST_ANSWER_MS = 45000;
 
 constexpr int OWN_CHECKS_MS = 120000;

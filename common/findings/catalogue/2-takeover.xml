@@ -62,14 +62,6 @@
     <details>This is shown for 24 hours, or until the node reboots.</details>
     <details-ja>24 時間、またはノードの再起動まで表示されます。</details-ja>
   </finding>
-  <finding id="not-ready" scope="resource" severity="error" failover="impossible">
-    <cause>a start would fail: {text}</cause>
-    <cause-ja>起動は失敗します: {text}</cause-ja>
-    <remedy>to see all messages, run on that node: OCF_CHECK_LEVEL=10 crm_resource --validate --resource {resource}</remedy>
-    <remedy-ja>そのノードで OCF_CHECK_LEVEL=10 crm_resource --validate --resource {resource} を実行し、すべてのメッセージを確認する</remedy-ja>
-    <details>The node has an older version of ocf-aws, which reports only this text.</details>
-    <details-ja>このノードの ocf-aws は古いバージョンで、このテキストだけを報告します。</details-ja>
-  </finding>
   <finding id="resource-unmanaged" scope="resource" severity="warning" failover="suspended">
     <cause>Pacemaker does not manage {resource}, so it would not recover it</cause>
     <cause-ja>{resource} は管理対象外のため、障害時に復旧されません</cause-ja>

@@ -672,16 +672,6 @@ ocf_stop_after_a_fault_runs_no_cibadmin(void **)
     assert_string_equal(fake_program_arguments(), "");
 }
 
-/* Clusters that were set up with version 0.3.0 may have the meta attribute aws-clear-degraded. */
-static void
-ocf_monitor_accepts_the_former_switch(void **)
-{
-    assert_int_equal(setenv(METADATA_PREFIX "aws_clear_degraded", "false", 1), 0);
-    monitor(OCF_ACTIVE, PCMK_OCF_OK);
-    assert_int_equal(unsetenv(METADATA_PREFIX "aws_clear_degraded"), 0);
-    assert_string_equal(told, "");
-}
-
 /* --- start ----------------------------------------------------------------------------------- */
 
 static void
@@ -1616,7 +1606,6 @@ main(void)
         TEST(ocf_monitor_withdraws_a_fault_again_if_pacemaker_has_failed),
         TEST(ocf_monitor_keeps_the_fault_of_another_monitor),
         TEST(ocf_stop_after_a_fault_runs_no_cibadmin),
-        TEST(ocf_monitor_accepts_the_former_switch),
         TEST(ocf_monitor_repeats_its_fault_unchanged_and_withdraws_it_without_cibadmin),
         TEST(ocf_start_settling_at_the_deadline_is_a_success_with_a_warning),
         TEST(ocf_start_settling_then_here_has_no_warning),

@@ -61,13 +61,13 @@ def test_other_node_becomes_active(cluster: Cluster, is_named: bool) -> None:
 @pytest.mark.parametrize(
     ("change", "undo", "message"),
     [
-        ("pcs node standby {0} --wait", "pcs node unstandby {0}", "does not replicate"),
-        ("pcs resource ban vip {0}", "pcs resource clear vip", "the cluster would"),
-        (f"pcs resource unmanage {CLONE}", f"pcs resource manage {CLONE}", "would not run"),
+        ("pcs node standby {0} --wait", "pcs node unstandby {0}", "[node-in-standby]"),
+        ("pcs resource ban vip {0}", "pcs resource clear vip", "[ban-left]"),
+        (f"pcs resource unmanage {CLONE}", f"pcs resource manage {CLONE}", "[resource-unmanaged]"),
         (
             f"pcs resource ban {CLONE} {{0}} --promoted",
             f"pcs resource clear {CLONE}",
-            "see its constraints",
+            "[ban-left]",
         ),
     ],
 )
