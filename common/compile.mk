@@ -121,19 +121,11 @@ $(B)/parts.c: $(RECOMMENDED) $(PARTS) $(STEPS) xml/parts/README.md xml/parts/. $
 	    sed '1d; s/&/\&amp;/g; s/</\&lt;/g; s/>/\&gt;/g' $$f; echo '</source>'; done; echo '</part>'; } | \
 	  sed 's/[\\"?]/\\&/g; s/.*/"&\\n"/'; echo '"</parts>";'; } >$@
 
-# The Japanese messages, as a table. Each text of the file is one line.
-$(B)/translations.c: agents/$(COMMAND)/ja.po common/compile.mk
-	@mkdir -p $(@D)
-	{ echo '#include "cli/translation.h"'; echo 'const struct translation translations[] = {'; \
-	  sed -n '/^msgid ""/,/^$$/d; s/^msgid \(.*\)/{\1,/p; s/^msgstr \(.*\)/\1},/p' $<; echo '{0}};'; } >$@
-
-$(B)/translations.o: agents/$(COMMAND)/cli/translation.h
-
-$(B)/bin/$(COMMAND) $(B)/tests/test_plan_properties $(B)/tests/test_notify: $(B)/parts.o $(B)/translations.o
+$(B)/bin/$(COMMAND) $(B)/tests/test_plan_properties $(B)/tests/test_notify: $(B)/parts.o
 # The getrandom() of setup must not come from the helpers for fuzzing.
 $(B)/tests/test_plan_properties $(B)/tests/test_notify: private TEST_LIB :=
 
-$(B)/catalogue.o $(B)/parts.o $(B)/translations.o: $(B)/%.o: $(B)/%.c $(B)/pkg-config
+$(B)/catalogue.o $(B)/parts.o: $(B)/%.o: $(B)/%.c $(B)/pkg-config
 	$(QUIET) CC $<
 	$(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) -c -o $@ $<
 

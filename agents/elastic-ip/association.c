@@ -31,7 +31,7 @@ fill_private_ip(struct ocf_ctx *ctx, struct elastic_ip *p)
         instance_primary_ip(&ctx->client.instance, &p->nic, ctx->deadline, &p->private_ip, &e) <
             0 &&
         ctx->operation == OCF_OP_VALIDATE) {
-        not_checked(ctx, "private address of the association", &e);
+        not_checked(ctx, "association-address", &e);
     }
 }
 
@@ -105,7 +105,7 @@ association_find_displaced(struct ocf_ctx *ctx, struct addr *ret)
         }
     }
     if (rc < 0) {
-        not_checked(ctx, "public address that a start would replace", &e);
+        not_checked(ctx, "displaced-address", &e);
     }
     return rc == 1;
 }

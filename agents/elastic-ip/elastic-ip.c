@@ -140,21 +140,19 @@ preflight(struct ocf_ctx *ctx)
         }
         return;
     }
-    ocf_passed(ctx, "ec2:DescribeAddresses: %s is associated with %s", p->now.allocation_id,
-               p->now.eni_id[0] == '\0' ? "no interface" : p->now.eni_id);
+    OCF_PASSED(ctx, p->now.eni_id[0] == '\0' ? "address-unassociated" : "address-associated",
+               "allocation", p->now.allocation_id, "interface", p->now.eni_id);
     /* A start skips this check, because the IMDS requests would slow the start down. */
     if (association_find_displaced(ctx, &displaced)) {
-        ocf_passed(ctx,
-                   "a start replaces %s, the public address of %s on this node, by %s; to keep "
-                   "both, set private_ip to a secondary address of the interface",
-                   ADDR_TEXT(&displaced), ADDR_TEXT(&p->private_ip), ADDR_TEXT(&p->now.public_ip));
+        OCF_PASSED(ctx, "start-displaces", "displaced", ADDR_TEXT(&displaced), "private",
+                   ADDR_TEXT(&p->private_ip), "public", ADDR_TEXT(&p->now.public_ip));
     }
     sources = sources_of(p);
     replies_preflight(ctx, &sources, &p->nic);
     link_try(ctx, LINK_TAKE);
     if (p->now.association_id[0] == '\0') {
         /* A policy that names the address would deny the dry run for a made-up association. */
-        ocf_passed(ctx, "ec2:DisassociateAddress: not tried until the address is associated");
+        OCF_PASSED(ctx, "release-not-tried");
     } else {
         link_try(ctx, LINK_RELEASE);
     }

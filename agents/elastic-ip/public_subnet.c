@@ -60,10 +60,12 @@ public_subnet_check(struct ocf_ctx *ctx, const struct instance_nic *nic, const s
         OCF_FINDING(ctx, "public-subnet-not-checked", "error", e.text);
         return;
     }
-    ocf_passed(ctx, "ec2:DescribeRouteTables");
+    OCF_FINDING(ctx, "passed", "what", "ec2:DescribeRouteTables");
     table = ec2_table_of_subnet(&all, nic->subnet_id);
     if (table == nullptr) {
-        OCF_FINDING(ctx, "public-subnet-not-checked", "error", "EC2 lists no route table for it");
+        OCF_FINDING(ctx, "public-subnet-not-checked", "error",
+                    catalogue_phrase("no-route-table", LANGUAGE_EN), "error_phrase",
+                    "no-route-table");
     } else if (!may_lead_out(&all, table, address)) {
         OCF_FINDING(ctx, "subnet-not-public", "subnet", nic->subnet_id, "table", table->id);
     }

@@ -75,6 +75,6 @@ standby_check(struct ocf_ctx *ctx)
     } else if (e.code != 0) {
         OCF_FINDING(ctx, "ready-command-fails", "error", e.text, "standby", "1");
     } else if (p->ready != nullptr) {
-        ocf_passed(ctx, "the command ready");
+        OCF_PASSED(ctx, "ready-command");
     }
 }

@@ -318,9 +318,9 @@ preflight(struct ocf_ctx *ctx)
     struct err e = {};
 
     (void)read_events(ctx, ctx->deadline, &event, &e);
-    ocf_finding_of(ctx, "announced events", &e);
+    ocf_finding_of_phrase(ctx, "events", &e);
     if (event.urgency != EVENT_NONE) {
-        ocf_passed(ctx, "AWS has announced: %s", event.text);
+        OCF_PASSED(ctx, "event-announced", "event", event.text);
     }
 }
 

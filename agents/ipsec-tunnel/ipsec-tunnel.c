@@ -372,7 +372,8 @@ check_large_packets(struct ocf_ctx *ctx)
                                (uint16_t)(size - ip_header - ICMP_HEADER), ctx->deadline, &e);
     }
     if (answers > 0 && size == sizes[0]) {
-        ocf_passed(ctx, "%s answers a ping of %u bytes", ADDR_TEXT(&p->ping_target), size);
+        OCF_PASSED(ctx, "ping-answered", "target", ADDR_TEXT(&p->ping_target), "size",
+                   NUMBER(size));
         return;
     }
     if (answers >= 0) {

@@ -243,7 +243,7 @@ health_port_preflight(struct ocf_ctx *ctx)
     struct err e = {};
 
     if (health_port_state(ctx, &status, &e) != OCF_INACTIVE) {
-        ocf_finding_of(ctx, "the listener runs on this node", &e);
+        ocf_finding_of_phrase(ctx, "listener-runs", &e);
         return;
     }
     for (size_t i = 0; i < count_ports(p); i++) {
@@ -253,7 +253,7 @@ health_port_preflight(struct ocf_ctx *ctx)
         if (tcp_port_listen(&port, &fd, &e) < 0) {
             ocf_finding_error(ctx, &e);
         } else {
-            ocf_passed(ctx, "%s is free", TCP_PORT_TEXT(&port));
+            OCF_PASSED(ctx, "port-free", "port", TCP_PORT_TEXT(&port));
         }
     }
 }

@@ -8,7 +8,6 @@
 #include "base/version.h"
 #include "check/senders.h"
 #include "cli/commands.h"
-#include "cli/translation.h"
 #include "setup/setup.h"
 
 #include <errno.h>
@@ -309,7 +308,6 @@ main(int argc, char **argv)
         process_protect_secrets();
     }
     extend_path();
-    finding_set_translator(translation_add);
     status = run(&t, argc, argv);
     if (!terminal_flush(&t)) {
         status =

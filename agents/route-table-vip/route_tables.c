@@ -338,8 +338,8 @@ route_tables_preflight(struct ocf_ctx *ctx)
     }
     route_tables_warn(ctx);
     if (e.code == 0) {
-        ocf_passed(ctx, "routes: %zu here, %zu elsewhere, %zu to create", n[LINK_RIGHT],
-                   n[LINK_ELSEWHERE] + n[LINK_DRIFTED], n[LINK_MISSING]);
+        OCF_PASSED(ctx, "routes-counted", "here", NUMBER(n[LINK_RIGHT]), "elsewhere",
+                   NUMBER(n[LINK_ELSEWHERE] + n[LINK_DRIFTED]), "missing", NUMBER(n[LINK_MISSING]));
     }
 }
 

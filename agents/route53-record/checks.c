@@ -152,7 +152,8 @@ preflight_read(struct ocf_ctx *ctx, struct err *e)
     }
     for (const struct addr_list *of = r->wanted; of < &r->wanted[FAMILIES]; of++) {
         if (of->n > 0) {
-            ocf_passed(ctx, "value %s%s", ADDR_TEXT(&of->items[0]), of->n > 1 ? " and others" : "");
+            OCF_PASSED(ctx, of->n > 1 ? "record-values" : "record-value", "address",
+                       ADDR_TEXT(&of->items[0]));
         }
     }
     if (hosted_zone_find(ctx, true, e) < 0) {
@@ -160,8 +161,7 @@ preflight_read(struct ocf_ctx *ctx, struct err *e)
         return e->code;
     }
     for (size_t i = 0; i < r->n_zones; i++) {
-        ocf_passed(ctx, "hosted zone %s%s", r->zones[i].id,
-                   r->zone != nullptr ? ", the only one of this name and visibility" : "");
+        OCF_PASSED(ctx, r->zone != nullptr ? "zone-found" : "zone-given", "zone", r->zones[i].id);
     }
     TRY(wanted_rc);
     if (link_read(ctx, e) == -ERR_NOT_FOUND) {
@@ -182,7 +182,7 @@ preflight_zones(struct ocf_ctx *ctx)
 
     e.code = check_zones(ctx, &e);
     if (visibility_preflight(ctx, &hidden) == 0 || e.code < 0) {
-        ocf_finding_of(ctx, "hosted zone contains the name and is visible in this VPC", &e);
+        ocf_finding_of_phrase(ctx, "zone-visible", &e);
     }
     if (hidden.code < 0 && shown->is_private) {
         ocf_finding_error(ctx, &hidden);
@@ -206,7 +206,7 @@ checks_preflight(struct ocf_ctx *ctx)
     for (size_t i = 0; i < ctx->links.n; i++) {
         const char *problem = ctx->links.items[i].text;
 
-        ocf_passed(ctx, "%s", problem != nullptr ? problem : "record points to this node");
+        OCF_PASSED(ctx, problem != nullptr ? "record-elsewhere" : "record-here", "fault", problem);
     }
     preflight_zones(ctx);
     if (r->wait_insync) {

@@ -150,7 +150,8 @@ cross_gateway(const struct reply *reply, const struct tgw_attachment *entry)
     } else if (out != nullptr && resource_id_is(out->resource_id, "tgw")) {
         return topology_attachment(topology_gateway(&reply->paths, out->resource_id), out->tgw_id);
     } else if (out != nullptr && strcmp(out->resource_id, reply->vpc_id) == 0) {
-        ocf_passed(reply->ctx, "%s: replies reach %s", reply->t->regions[0].name, reply->client);
+        OCF_PASSED(reply->ctx, "replies-arrive", "region", reply->t->regions[0].name, "client",
+                   reply->client);
     } else {
         report_table(reply, r, entry->tgw_id, entry->table_id, "a wrong route");
     }
@@ -172,9 +173,8 @@ follow_reply(const struct reply *reply, const struct ec2_route_table *own)
     }
     if (own->has_prefix_lists && !to_tgw) {
         /* Reading the networks of a prefix list would need another IAM permission. */
-        ocf_passed(reply->ctx,
-                   "%s: %s has routes to prefix lists, so the check skips replies to %s", r->name,
-                   own->id, reply->client);
+        OCF_PASSED(reply->ctx, "replies-skipped", "region", r->name, "table", own->id, "client",
+                   reply->client);
         return;
     }
     if (!to_tgw || route->blackhole) {

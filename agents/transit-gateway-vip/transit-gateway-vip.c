@@ -143,7 +143,8 @@ report_plan(struct ocf_ctx *ctx, const struct takeover *t)
         const struct plan_count n = plan_count(ctx, r);
 
         if (r->answered) {
-            ocf_passed(ctx, "%s: %zu correct routes, %zu to change", r->name, n.right, n.to_write);
+            OCF_PASSED(ctx, "region-routes-counted", "region", r->name, "right", NUMBER(n.right),
+                       "wrong", NUMBER(n.to_write));
         } else {
             ocf_finding_of(ctx, r->name, &r->error);
         }

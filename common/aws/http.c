@@ -496,7 +496,7 @@ describe(struct http_exchange *x, enum err_code code, const char *host, bool is_
     while (w->code != ERR_NONE && (w->code != code || strstr(detail, w->sign) == nullptr)) {
         w++;
     }
-    if (is_proxy || text_begins_with(w->before, "cannot resolve")) {
+    if (is_proxy || w->code == ERR_RESOLVE) {
         (void)err_set(&x->error, code, "%s%s%s%s", w->before, kind, host, w->after);
     } else {
         (void)err_set(&x->error, code, "%s%s%s (%s)", w->before, server, w->after, host);

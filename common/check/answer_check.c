@@ -6,6 +6,7 @@
 #include "check/ask.h"
 #include "check/service_checks.h"
 #include "cluster/cluster_nodes.h"
+#include "findings/finding_text.h"
 
 #include <stdio.h>
 
@@ -305,9 +306,10 @@ answer_check(const struct service_check *x, struct findings *ret)
         add_answer(x, ret);
     }
     if (!is_active_here(x) && node_memory_get(x->memory, x->service, LOOPBACK) != 0) {
-        FINDING(ret, "start-failed", "resource", x->service->id, "at",
-                NUMBER(node_memory_get(x->memory, x->service, LOOPBACK)), "reason",
-                "it listened only on a loopback address");
+        struct finding *f = FINDING(ret, "start-failed", "resource", x->service->id, "at",
+                                    NUMBER(node_memory_get(x->memory, x->service, LOOPBACK)));
+
+        finding_set_phrase(f, "reason", "only-loopback");
     }
 }
 

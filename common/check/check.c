@@ -6,6 +6,7 @@
 #include "check/fencing_trial.h"
 #include "check/watchdog.h"
 #include "cluster/resources.h"
+#include "findings/finding_text.h"
 
 #define NOT_CHECKED "validate-all: settings of the cluster are not checked: %s"
 
@@ -13,7 +14,7 @@ static void
 add_passed(size_t n_before, struct findings *ret)
 {
     if (ret->n == n_before) {
-        FINDING(ret, "passed", "what", "settings of the cluster");
+        PASSED(ret, "cluster-settings");
     }
 }
 

@@ -9,6 +9,7 @@
 #include "base/program.h"
 #include "check/node_checks.h"
 #include "cluster/resources.h"
+#include "findings/finding_text.h"
 
 #include <errno.h>
 #include <limits.h>
@@ -224,7 +225,7 @@ check_replication(const struct cib *c, const struct xml_node *resource, const ch
     if (strstr(buf_str(&answer), "waiting,") != nullptr) {
         FINDING(ret, "commits-wait", "resource", id, "port", port);
     } else if (strstr(buf_str(&answer), "flowing,") != nullptr) {
-        FINDING(ret, "passed", "resource", id, "what", "commits do not wait");
+        PASSED(ret, "commits-flow", "resource", id);
     } else {
         return;
     }

@@ -9,6 +9,7 @@
 #include "check/node_checks.h"
 #include "cluster/failed_operation.h"
 #include "cluster/resources.h"
+#include "findings/finding_text.h"
 #include "findings/validation.h"
 
 constexpr uint64_t KEPT_S = DAY_MS / MS_PER_S;
@@ -50,7 +51,7 @@ add_failure(const struct cib *c, const char *node, const struct xml_node *resour
     finding_set(f, "resource", id);
     finding_set(f, "action", cib_attribute(op, "operation"));
     finding_set(f, "at", cib_attribute(op, "last-rc-change"));
-    finding_set(f, "reason", failed_operation_reason(op));
+    finding_set_failure(f, "reason", op);
     if (is_start) {
         report_digest(c, PART_RESOURCE, id, digest);
         finding_set(f, "digest", digest);
@@ -93,7 +94,8 @@ past_failures_check(const struct cib *c, const char *node, const struct findings
             add_failure(c, node, all[i], op, d, ret);
         } else if (is_open && (is_repaired || has_recovered(c, node, known, d))) {
             FINDING(ret, "failed-earlier", "resource", resource_id(all[i]), "action", "start", "at",
-                    finding_get(known, "at"), "reason", finding_get(known, "reason"));
+                    finding_get(known, "at"), "reason", finding_get(known, "reason"),
+                    "reason_phrase", finding_get(known, "reason_phrase"));
         } else if (is_open || (known != nullptr && known_s > oldest_s)) {
             (void)findings_add_copy(ret, known);
         }

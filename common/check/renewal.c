@@ -5,6 +5,7 @@
 #include "check/fencing_trial.h"
 #include "check/service_checks.h"
 #include "cluster/resources.h"
+#include "findings/finding_text.h"
 #include "findings/validation.h"
 
 #include <sys/param.h>
@@ -226,7 +227,7 @@ check(struct run *run, const struct report_part *p, bool is_repaired, struct fin
     case PART_FENCING:
         fencing_trial(n->client, n->cib, n->deadline, ret);
         if (ret->n == 0 && xml_select(n->cib->resources, ".//*[@class='stonith']") != nullptr) {
-            FINDING(ret, "passed", "what", "fencing of all nodes");
+            PASSED(ret, "all-fencing");
         }
         break;
     case PART_HISTORY:

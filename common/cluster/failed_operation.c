@@ -21,40 +21,38 @@ advises_force(const char *reason)
 
 /* Source: Pacemaker Administration, "OCF Return Codes"; enum pcmk_exec_status. */
 const char *
-failed_operation_reason(const struct xml_node *op)
+failed_operation_phrase(const struct xml_node *op)
 {
-    static const char *const results[] = {"ok",
-                                          "error",
-                                          "invalid parameter",
-                                          "not implemented",
-                                          "insufficient privileges",
-                                          "not installed",
-                                          "not configured",
-                                          "not running",
-                                          "promoted",
-                                          "failed while promoted"};
+    static const char *const results[] = {"result-ok",
+                                          "result-error",
+                                          "result-invalid",
+                                          "result-unimplemented",
+                                          "result-unprivileged",
+                                          "result-not-installed",
+                                          "result-not-configured",
+                                          "result-not-running",
+                                          "result-promoted",
+                                          "result-failed-promoted"};
     const uint64_t timed_out = 2;
     const char *reason = cib_attribute(op, "exit-reason");
     uint64_t code = cib_number(op, "rc-code");
 
     /* The agent pgsql advises to remove this file, which would start a diverged database. */
     if (strstr(reason, "/srv/postgresql-node/PGSQL.lock") != nullptr) {
-        return "the database must first be compared with the active one; run on its node: "
-               "ocf-aws rejoin db";
+        return "needs-rejoin";
     }
     if (strstr(reason, "PGSQL.lock") != nullptr) {
-        return "the database may have diverged; copy it from the active one before it starts again";
+        return "may-have-diverged";
     }
     if (!cib_is(xml_parent(op), "provider", "aws") &&
         !cib_is(xml_parent(op), "provider", "ocf-aws") && advises_force(reason)) {
-        return "its agent advises to override a guard; read the log of Pacemaker on that node, and "
-               "save the data first";
+        return "advises-force";
     }
     if (reason[0] != '\0') {
-        return reason;
+        return nullptr;
     }
     if (cib_number(op, "op-status") == timed_out) {
-        return "timed out";
+        return "timed-out";
     }
-    return code < ARRAY_LEN(results) ? results[code] : "error";
+    return code < ARRAY_LEN(results) ? results[code] : "result-error";
 }

@@ -13,7 +13,11 @@
     "(@operation != 'monitor' or @interval != 0 or (@rc-code != 0 and @rc-code != 7 and @rc-code " \
     "!= 8)))"
 
-/*! \brief Return the exit reason of a failed <lrm_rsc_op>, or else the meaning of its result. */
-const char *failed_operation_reason(const struct xml_node *op);
+/*!
+ * \brief Return the id of the catalogue's phrase that says why an <lrm_rsc_op> has failed
+ *
+ * \return nullptr if it has an exit reason that may be shown
+ */
+const char *failed_operation_phrase(const struct xml_node *op);
 
 #endif

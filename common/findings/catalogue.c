@@ -106,6 +106,22 @@ catalogue_text(const struct finding_kind *kind, const char *element, enum langua
 }
 
 const char *
+catalogue_phrase(const char *id, enum language language)
+{
+    if (catalogue.document == nullptr) {
+        load();
+    }
+    const struct xml_node *all = xml_select(xml_root(catalogue.document, nullptr), "phrases");
+
+    for (const struct xml_node *n = xml_first(all); n != nullptr; n = xml_next(n)) {
+        if (strcmp(xml_attribute(n, "id"), id) == 0) {
+            return xml_attribute(n, language == LANGUAGE_JA ? "ja" : "en");
+        }
+    }
+    return "";
+}
+
+const char *
 catalogue_scope_name(enum finding_scope scope)
 {
     return scopes[scope];

@@ -22,6 +22,9 @@
  * Each element is one line. <cause-ja>, <remedy-ja> and <details-ja> are the Japanese texts.
  * {NAME:time} shows seconds since 1970 as local time. The build replaces @NAME@ by the value in
  * xml/defaults/recommended.conf. Monitoring rules refer to an id, so never change one.
+ *
+ * A value is a name, a number, or the quoted error of an agent, a library or AWS, and is shown as
+ * it is. Other words are a <phrase id en ja> of phrases.xml; see finding_set_phrase().
  */
 
 enum finding_scope {
@@ -63,6 +66,9 @@ const struct finding_kind *catalogue_find(const char *id);
 /*! \brief Return the text of an element of the entry, such as "cause"; "" if there is none. */
 const char *catalogue_text(const struct finding_kind *kind, const char *element,
                            enum language language);
+
+/*! \brief Return the text of a phrase; "" if there is none with this id. Static storage. */
+const char *catalogue_phrase(const char *id, enum language language);
 
 const char *catalogue_scope_name(enum finding_scope scope);
 const char *catalogue_severity_name(enum finding_severity severity);

@@ -4,50 +4,21 @@
 
 #include "base/parse.h"
 #include "base/text.h"
+#include "cluster/failed_operation.h"
 
 #include <ctype.h>
 #include <stdio.h>
 #include <time.h>
 
-#define NAME_LETTERS "abcdefghijklmnopqrstuvwxyz_"
-#define TIME_SUFFIX  ":time"
-#define SHELL_SAFE   "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-+.,:/=@%" NAME_LETTERS
+#define NAME_LETTERS  "abcdefghijklmnopqrstuvwxyz_"
+#define TIME_SUFFIX   ":time"
+#define PHRASE_SUFFIX "_phrase"
+#define SHELL_SAFE    "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-+.,:/=@%" NAME_LETTERS
 
 /* Where a value stands. */
 enum place { IN_TEXT, IN_COMMAND, IN_QUOTES };
 
 static int64_t today_s; /* 0 for now */
-static finding_translator *translator;
-
-void
-finding_set_translator(finding_translator *add)
-{
-    translator = add;
-}
-
-void
-finding_add_message(enum language language, const char *message, struct buf *ret)
-{
-    if (translator == nullptr) {
-        buf_adds(ret, message);
-    } else {
-        translator(language, message, ret);
-    }
-}
-
-/* Whether a value is a message of ocf-aws, rather than a name or a number. */
-static bool
-is_message(const char *name)
-{
-    static const char *const names[] = {"error", "advice", "text", "reason", "what"};
-
-    for (size_t i = 0; i < ARRAY_LEN(names); i++) {
-        if (strcmp(name, names[i]) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
 
 void
 finding_set_today(int64_t at_s)
@@ -115,36 +86,105 @@ add_value(const struct finding *f, const char *name, bool is_time, enum place pl
     }
 }
 
+/* Append a text up to its next {NAME}, and return that name, or nullptr at the end. */
+static char *
+add_until_name(const char **text, enum place *place, bool *ret_is_time, struct buf *ret)
+{
+    for (const char *at = *text; *at != '\0'; at++) {
+        size_t len = *at == '{' ? strspn(at + 1, NAME_LETTERS) : 0;
+        bool is_time = text_begins_with(at + 1 + len, TIME_SUFFIX);
+        const char *end = at + 1 + len + (is_time ? strlen(TIME_SUFFIX) : 0);
+
+        if (len > 0 && *end == '}') {
+            *text = end + 1;
+            *ret_is_time = is_time;
+            return must_have(strndup(at + 1, len));
+        }
+        if (*at == '"' && *place != IN_TEXT) {
+            *place = *place == IN_QUOTES ? IN_COMMAND : IN_QUOTES;
+        }
+        buf_add(ret, at, 1);
+    }
+    return nullptr;
+}
+
+static void
+add_phrase(const struct finding *f, const char *text, struct buf *ret)
+{
+    enum place place = IN_TEXT;
+    bool is_time = false;
+
+    for (char *name = nullptr; (name = add_until_name(&text, &place, &is_time, ret)) != nullptr;
+         free(name)) {
+        add_value(f, name, is_time, place, ret);
+    }
+}
+
+/* Return the Japanese text of a value; "" unless it is a phrase that this version knows. */
+static const char *
+japanese_phrase(const struct finding *f, const char *name)
+{
+    OCF_BUF struct buf key = BUF_INIT(FINDING_TEXT_MAX);
+
+    BUF_CAT(&key, name, PHRASE_SUFFIX);
+    return catalogue_phrase(finding_get(f, buf_str(&key)), LANGUAGE_JA);
+}
+
 void
 finding_text(const struct finding *f, const char *element, enum language language, struct buf *ret)
 {
     const char *text = catalogue_text(f->kind, element, language);
     enum place place = strcmp(element, "command") == 0 ? IN_COMMAND : IN_TEXT;
+    bool is_time = false;
 
-    while (*text != '\0') {
-        size_t len = *text == '{' ? strspn(text + 1, NAME_LETTERS) : 0;
-        bool is_time = text_begins_with(text + 1 + len, TIME_SUFFIX);
-        const char *end = text + 1 + len + (is_time ? strlen(TIME_SUFFIX) : 0);
+    for (char *name = nullptr; (name = add_until_name(&text, &place, &is_time, ret)) != nullptr;
+         free(name)) {
+        const char *phrase =
+            language == LANGUAGE_JA && place == IN_TEXT ? japanese_phrase(f, name) : "";
 
-        if (len > 0 && *end == '}') {
-            OCF_FREE char *name = must_have(strndup(text + 1, len));
-
-            if (translator != nullptr && f->n_values > 0 && place == IN_TEXT && is_message(name)) {
-                translator(language, finding_get(f, name), ret);
-            } else if (strcmp(name, "resource") == 0 && strcmp(element, "cause") == 0 &&
-                       finding_get(f, "called")[0] != '\0') {
-                /* A remedy needs the id, for its commands. */
-                buf_adds(ret, finding_get(f, "called"));
-            } else {
-                add_value(f, name, is_time, place, ret);
-            }
-            text = end + 1;
-            continue;
+        if (phrase[0] != '\0') {
+            add_phrase(f, phrase, ret);
+        } else if (strcmp(name, "resource") == 0 && strcmp(element, "cause") == 0 &&
+                   finding_get(f, "called")[0] != '\0') {
+            /* A remedy needs the id, for its commands. */
+            buf_adds(ret, finding_get(f, "called"));
+        } else {
+            add_value(f, name, is_time, place, ret);
         }
-        if (*text == '"' && place != IN_TEXT) {
-            place = place == IN_QUOTES ? IN_COMMAND : IN_QUOTES;
-        }
-        buf_add(ret, text++, 1);
+    }
+}
+
+struct finding *
+finding_set_phrase(struct finding *f, const char *name, const char *phrase)
+{
+    OCF_BUF struct buf key = BUF_INIT(FINDING_TEXT_MAX);
+    OCF_BUF struct buf text = BUF_INIT(FINDING_TEXT_MAX);
+
+    BUF_CAT(&key, name, PHRASE_SUFFIX);
+    finding_set(f, buf_str(&key), phrase);
+    add_phrase(f, catalogue_phrase(phrase, LANGUAGE_EN), &text);
+    finding_set(f, name, buf_str(&text));
+    return f;
+}
+
+const char *
+finding_failure_text(const struct xml_node *op, enum language language)
+{
+    const char *phrase = failed_operation_phrase(op);
+
+    return phrase == nullptr ? xml_attribute(op, "exit-reason")
+                             : catalogue_phrase(phrase, language);
+}
+
+void
+finding_set_failure(struct finding *f, const char *name, const struct xml_node *op)
+{
+    const char *phrase = failed_operation_phrase(op);
+
+    if (phrase == nullptr) {
+        finding_set(f, name, xml_attribute(op, "exit-reason"));
+    } else {
+        (void)finding_set_phrase(f, name, phrase);
     }
 }
 

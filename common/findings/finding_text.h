@@ -23,13 +23,24 @@ void finding_line(const struct finding *f, struct buf *ret);
 /*! \brief Write the longest form of that line that Pacemaker keeps as an exit reason. */
 void finding_reason(const struct finding *f, char ret[EXIT_REASON_MAX + 1]);
 
-typedef void finding_translator(enum language language, const char *message, struct buf *ret);
+/*!
+ * \brief Set a value to the English text of a phrase of the catalogue, and NAME_phrase to its id
+ *
+ * The phrase may name the values that \p f has by now. finding_text() translates it by its id.
+ *
+ * \return \p f
+ */
+struct finding *finding_set_phrase(struct finding *f, const char *name, const char *phrase);
 
-/*! \brief Choose what appends the messages among the values. By default they stay English. */
-void finding_set_translator(finding_translator *add);
+/* PASSED(list, "phrase", "name", text, ...) adds the finding of a check that has passed. */
+#define PASSED(list, phrase, ...)                                                                  \
+    finding_set_phrase(FINDING((list), "passed" __VA_OPT__(, ) __VA_ARGS__), "what", (phrase))
 
-/*! \brief Append a message of an agent by that translator. */
-void finding_add_message(enum language language, const char *message, struct buf *ret);
+/*! \brief Return why an <lrm_rsc_op> has failed: the exit reason of its agent, or a phrase. */
+const char *finding_failure_text(const struct xml_node *op, enum language language);
+
+/*! \brief Set a value to that reason. */
+void finding_set_failure(struct finding *f, const char *name, const struct xml_node *op);
 
 /*! \brief Choose the day that counts as today, as for a saved cluster. The default is now. */
 void finding_set_today(int64_t at_s);

@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "cluster/resources.h"
 #include "cluster/rules.h"
+#include "findings/finding_text.h"
 
 #include <stdio.h>
 
@@ -21,8 +22,7 @@
  * to a second early, so it gets one more.
  */
 constexpr int TIMEOUT_MS = 10000;
-#define TIMEOUT   "--timeout=11s"
-#define TIMED_OUT "the agent did not finish within 10 s"
+#define TIMEOUT "--timeout=11s"
 
 /* crm_resource uses exit codes from 64 up for its own errors. Lower codes come from the agent. */
 constexpr int OWN_EXIT_CODES = 64;
@@ -112,15 +112,22 @@ static void
 add_exit_code(int exit_code, const char *output, struct deadline limit, struct findings *ret)
 {
     const char *line = strstr(output, REASON);
-    const char *otherwise = deadline_left_ms(limit) == 0 ? TIMED_OUT : "no exit reason";
-    const char *start = line == nullptr ? otherwise : line + strlen(REASON);
-    OCF_FREE char *reason = must_have(strndup(start, strcspn(start, "\n")));
 
     if (exit_code == 0 || exit_code == UNIMPLEMENTED) {
         FINDING(ret, "passed", "what", "validate-all");
+        return;
+    }
+    struct finding *f =
+        FINDING(ret, "validation-failed", "resource", "", "code", NUMBER((uint64_t)exit_code));
+
+    if (line == nullptr) {
+        finding_set_phrase(
+            f, "reason", deadline_left_ms(limit) == 0 ? "validation-timed-out" : "no-exit-reason");
     } else {
-        FINDING(ret, "validation-failed", "resource", "", "code", NUMBER((uint64_t)exit_code),
-                "reason", reason);
+        line += strlen(REASON);
+        OCF_FREE char *reason = must_have(strndup(line, strcspn(line, "\n")));
+
+        finding_set(f, "reason", reason);
     }
 }
 

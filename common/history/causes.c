@@ -5,6 +5,7 @@
 #include "cluster/lease.h"
 #include "cluster/resources.h"
 #include "cluster/rules.h"
+#include "findings/finding_text.h"
 #include "history/observe.h"
 
 #include <sys/param.h>
@@ -45,12 +46,13 @@ causes_of_stop(const struct cib *c, const struct xml_node *resource)
 void
 causes_add_failure(const struct xml_node *parent, const char *node, const struct xml_node *op)
 {
+    const char *phrase = failed_operation_phrase(op);
     char reason[DETAIL_SIZE];
 
-    text_one_line(failed_operation_reason(op), reason, sizeof(reason));
+    text_one_line(finding_failure_text(op, LANGUAGE_EN), reason, sizeof(reason));
     RECORD_ADD(parent, "cause", "id", "action-failed", "node", node, "subject",
                resource_id(xml_parent(op)), "action", cib_attribute(op, "operation"), "detail",
-               reason);
+               reason, "phrase", phrase == nullptr ? "" : phrase);
 }
 
 static bool

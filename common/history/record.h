@@ -14,7 +14,7 @@
  *
  *   <history>
  *     <event id kind service part from to tried by began ended outage="about|at-least|at-most">
- *       <cause id node subject action detail user .../>     missing if it is unknown
+ *       <cause id node subject action detail phrase .../>   missing if it is unknown
  *       <setback><cause/></setback>                         what went wrong on the way
  *       <step name resource node ms/>...
  *     </event>...

@@ -137,10 +137,11 @@ add_seconds(uint64_t ms, const char *unit, struct buf *ret)
 static void
 add_cause(const struct xml_node *cause, enum language language, struct buf *ret)
 {
+    const char *phrase = catalogue_phrase(cib_attribute(cause, "phrase"), language);
+
     add_phrase(causes, cib_attribute(cause, "id"), cause, language, ret);
     if (!cib_is(cause, "detail", "")) {
-        buf_adds(ret, ": ");
-        finding_add_message(language, cib_attribute(cause, "detail"), ret);
+        BUF_CAT(ret, ": ", phrase[0] != '\0' ? phrase : cib_attribute(cause, "detail"));
     }
 }
 

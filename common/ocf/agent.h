@@ -242,14 +242,21 @@ void ocf_finding(const struct ocf_ctx *ctx, const char *const *words);
 /* OCF_FINDING(ctx, "id", "name", text, ...); see FINDING(). */
 #define OCF_FINDING(ctx, ...) ocf_finding((ctx), (const char *const[]){__VA_ARGS__, nullptr})
 
-/*! \brief Report a check of preflight() that has passed. */
-void ocf_passed(const struct ocf_ctx *ctx, const char *format, ...) OCF_PRINTF(2, 3);
+/*! \brief Report a check of preflight() that has passed. Use OCF_PASSED(). */
+void ocf_passed(const struct ocf_ctx *ctx, const char *phrase, const char *const *words);
+
+/* OCF_PASSED(ctx, "phrase", "name", text, ...); see PASSED(). */
+#define OCF_PASSED(ctx, phrase, ...)                                                               \
+    ocf_passed((ctx), (phrase), (const char *const[]){"passed", __VA_ARGS__ __VA_OPT__(, ) nullptr})
 
 /*! \brief Report an error as a finding of preflight(); see findings_add_error(). */
 void ocf_finding_error(const struct ocf_ctx *ctx, const struct err *e);
 
 /*! \brief Report the check named \p what: the error in \p e, or else that it has passed. */
 void ocf_finding_of(const struct ocf_ctx *ctx, const char *what, const struct err *e);
+
+/*! \brief The same for a check that is named by a phrase of the catalogue. */
+void ocf_finding_of_phrase(const struct ocf_ctx *ctx, const char *phrase, const struct err *e);
 
 /* --- the node's state directory --------------------------------------------------------------- */
 

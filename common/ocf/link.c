@@ -614,10 +614,22 @@ report_dry_run(struct ocf_ctx *ctx, const struct link *l, const struct aws_call 
     if (l->container[0] != '\0' && n > 1) {
         buf_addf(&what, " and %zu more", n - 1);
     }
-    if (instead != nullptr && c->error.code == 0) {
-        buf_addf(&what, ": not denied (%s: there is no dry run)", instead);
+    if (c->error.code < 0) {
+        ocf_finding_of(ctx, buf_str(&what), &c->error);
+        return;
     }
-    ocf_finding_of(ctx, buf_str(&what), &c->error);
+    OCF_BUF struct buf objects = BUF_INIT(MESSAGE_MAX);
+
+    buf_adds(&objects, l->container);
+    if (l->container[0] != '\0' && n > 1) {
+        buf_addf(&objects, " +%zu", n - 1);
+    }
+    if (l->address.family != 0) {
+        BUF_CAT(&objects, objects.len > 0 ? ", " : "", CIDR_TEXT(&l->address));
+    }
+    OCF_PASSED(ctx, instead == nullptr ? "call-allowed" : "call-not-denied", "call", buf_str(&what),
+               "action", c->action, "objects",
+               objects.len > 0 ? buf_str(&objects) : c->service->prefix, "instead", instead);
 }
 
 /* Keep a link and the result of its dry run for `ocf-aws status -v`. */

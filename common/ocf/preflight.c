@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Print the findings of validate-all as they are made, and keep them for its result. */
 #include "base/log.h"
-#include "base/text.h"
 #include "findings/finding_text.h"
 #include "ocf/actions.h"
 
@@ -33,15 +32,12 @@ ocf_finding(const struct ocf_ctx *ctx, const char *const *words)
 }
 
 void
-ocf_passed(const struct ocf_ctx *ctx, const char *format, ...)
+ocf_passed(const struct ocf_ctx *ctx, const char *phrase, const char *const *words)
 {
-    char what[MESSAGE_MAX];
-    va_list args;
+    struct findings list = {};
 
-    va_start(args, format);
-    text_format_line(what, sizeof(what), format, args);
-    va_end(args);
-    OCF_FINDING(ctx, "passed", "what", what);
+    finding_set_phrase(findings_add(&list, words), "what", phrase);
+    ocf_take_findings(ctx, &list);
 }
 
 static void
@@ -60,9 +56,19 @@ void
 ocf_finding_of(const struct ocf_ctx *ctx, const char *what, const struct err *e)
 {
     if (e->code == 0) {
-        ocf_passed(ctx, "%s", what);
+        OCF_FINDING(ctx, "passed", "what", what);
     } else {
         report_error(ctx, what, e);
+    }
+}
+
+void
+ocf_finding_of_phrase(const struct ocf_ctx *ctx, const char *phrase, const struct err *e)
+{
+    if (e->code == 0) {
+        OCF_PASSED(ctx, phrase);
+    } else {
+        report_error(ctx, catalogue_phrase(phrase, LANGUAGE_EN), e);
     }
 }
 

@@ -6,7 +6,7 @@
 #include "vip/not_checked.h"
 #include "vip/routes.h"
 
-#define SUBJECT "route tables of Transit Gateway attachments"
+#define SUBJECT "attachment-tables"
 
 /* AWS puts an interface with this description into each subnet of an attachment. */
 #define DESCRIPTION "Network Interface for Transit Gateway Attachment *"

@@ -126,7 +126,7 @@ forwarding_check(const struct ocf_ctx *ctx, const struct forwarding_input *in, s
         }
         rc = is_forwarded(in, families[i], &s, &e);
         if (rc < 0) {
-            not_checked(ctx, "IP forwarding", &e);
+            not_checked(ctx, "forwarding", &e);
         } else if (rc == 0 && off.name[0] == '\0') {
             off = s;
         }
@@ -172,11 +172,12 @@ forwarding_preflight(const struct ocf_ctx *ctx, const struct forwarding_input *i
         }
         rc = is_forwarded(in, families[i], &s, &e);
         if (rc < 0) {
-            not_checked(ctx, "IP forwarding", &e);
+            not_checked(ctx, "forwarding", &e);
         } else if (rc == 0) {
             report_off(ctx, in, network, &s);
         } else {
-            ocf_passed(ctx, "%s forwards IPv%d", in->interface, families[i] == AF_INET ? 4 : 6);
+            OCF_PASSED(ctx, "forwards", "interface", in->interface, "version",
+                       families[i] == AF_INET ? "4" : "6");
         }
     }
 }

@@ -10,8 +10,8 @@
  * Validation gets a finding of the severity "unknown". All other actions print a warning. No exit
  * code changes.
  *
- * \param[in] what  the subject of the check, such as "IP forwarding"
+ * \param[in] phrase  the catalogue's phrase for the subject of the check, such as "forwarding"
  */
-void not_checked(const struct ocf_ctx *ctx, const char *what, const struct err *e);
+void not_checked(const struct ocf_ctx *ctx, const char *phrase, const struct err *e);
 
 #endif

@@ -82,7 +82,7 @@ check_number(const struct ocf_ctx *ctx, const struct client_addresses *of)
     struct err e = {};
 
     if (connections_list(of, &open, &e) < 0 || connections_add_dnat(of, &open, &e) < 0) {
-        not_checked(ctx, "open connections", &e);
+        not_checked(ctx, "connections", &e);
     } else if (open.n > CONNECTIONS_MAX) {
         OCF_FINDING(ctx, "too-many-connections", "count", NUMBER(open.n), "limit",
                     NUMBER(CONNECTIONS_MAX));

@@ -7,7 +7,7 @@
 #include "vip/not_checked.h"
 #include "vip/source_dest.h"
 
-#define SUBJECT "path of replies"
+#define SUBJECT "reply-path"
 
 enum fate { DELIVERED, MAY_BE_DROPPED, DROPPED };
 

@@ -328,13 +328,13 @@ route_preflight_eni(struct ocf_ctx *ctx, const struct route_params *params, cons
     bool is_active = is_here && (routes == OCF_ACTIVE || routes == OCF_DEGRADED);
 
     if (check == SOURCE_DEST_OFF) {
-        ocf_passed(ctx, "source/dest check of %s is off", eni_id);
+        OCF_PASSED(ctx, "source-dest-off", "interface", eni_id);
     } else if (check == SOURCE_DEST_UNKNOWN && may_turn_off) {
         ocf_warn(ctx, "monitors cannot see the source/dest check", &e);
     } else if (check == SOURCE_DEST_UNKNOWN) {
         ocf_finding_of(ctx, "source/dest check", &e);
     } else if (may_turn_off && !is_active) {
-        ocf_passed(ctx, "source/dest check of %s is on; a start turns it off", eni_id);
+        OCF_PASSED(ctx, "source-dest-on", "interface", eni_id);
     } else {
         report_check_on(ctx, eni_id, &e);
         ocf_finding_error(ctx, &e);
@@ -366,7 +366,7 @@ route_preflight_owner(struct ocf_ctx *ctx, const struct ec2_route_tables *all)
         return;
     }
     if (instance_account(&ctx->client.instance, ctx->deadline, &own, &e) < 0) {
-        not_checked(ctx, "owner of the route tables", &e);
+        not_checked(ctx, "table-owner", &e);
         return;
     }
     for (const struct ec2_route_table *t = all->tables; t < all->tables + all->n; t++) {

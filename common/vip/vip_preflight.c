@@ -58,12 +58,12 @@ vip_preflight(struct ocf_ctx *ctx, const struct vip_params *v, const struct inst
         if (find_network(ctx, nic, place, a, net, &e) < 0) {
             ocf_finding_of(ctx, "the networks of the interface", &e);
         } else if (place == VIP_OUTSIDE_VPC && net[0] == '\0') {
-            ocf_passed(ctx, "%s lies outside %s", ADDR_TEXT(a), nic->vpc_id);
+            OCF_PASSED(ctx, "outside-vpc", "address", ADDR_TEXT(a), "vpc", nic->vpc_id);
         } else if (place == VIP_OUTSIDE_VPC) {
             OCF_FINDING(ctx, "address-inside-vpc", "address", ADDR_TEXT(a), "network", net, "vpc",
                         nic->vpc_id);
         } else if (net[0] != '\0') {
-            ocf_passed(ctx, "%s lies inside %s", ADDR_TEXT(a), nic->subnet_id);
+            OCF_PASSED(ctx, "inside-subnet", "address", ADDR_TEXT(a), "subnet", nic->subnet_id);
         } else {
             OCF_FINDING(ctx, "address-outside-subnet", "address", ADDR_TEXT(a), "subnet",
                         nic->subnet_id);
@@ -87,7 +87,7 @@ vip_preflight_is_here(const struct ocf_ctx *ctx, const struct vip_params *v)
     enum ocf_state state = vip_look(ctx, v, &e);
 
     if (state == OCF_UNKNOWN) {
-        not_checked(ctx, "state of the resource on this node", &e);
+        not_checked(ctx, "local-state", &e);
     }
     return state == OCF_ACTIVE;
 }

@@ -48,7 +48,7 @@ def files() -> list[ET.Element]:
     """
     return [
         ET.fromstring(re.sub(r"@(\w+)@", lambda found: RECOMMENDED[found[1]], path.read_text()))
-        for path in sorted(CATALOGUE.glob("*.xml"))
+        for path in sorted(CATALOGUE.glob("[0-9]*.xml"))
     ]
 
 

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Run a program for replicated data: translate its output, and give it what it needs. */
+/* Run a program for replicated data: show its output, and give it what it needs. */
 #include "data/data_program.h"
 
 #include "base/array.h"
 #include "base/text.h"
-#include "cli/translation.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -20,56 +19,16 @@ constexpr int CANNOT_RUN = 127;
 
 /* --- output --- */
 
-/* ja.po has an entry for each sentence, without its full stop. */
-static void
-add_japanese(const char *line, struct buf *ret)
-{
-    while (line[0] != '\0') {
-        const char *stop = strstr(line, ". ");
-        size_t whole = stop == nullptr ? strlen(line) : (size_t)(stop - line) + strlen(". ");
-        size_t len = stop == nullptr ? whole - (line[whole - 1] == '.') : (size_t)(stop - line);
-        const char *sentence = pool_copy(line, len);
-        size_t before = ret->len;
-
-        translation_add(LANGUAGE_JA, sentence, ret);
-        if (len < whole && strcmp(buf_str(ret) + before, sentence) != 0) {
-            buf_adds(ret, "。");
-        } else {
-            buf_add(ret, line + len, whole - len);
-        }
-        line += whole;
-    }
-}
-
-static void
-show_line(const struct terminal *t, struct buf *line, FILE *to)
-{
-    OCF_BUF struct buf japanese = BUF_INIT(POOL_TEXT_MAX);
-
-    if (t->language == LANGUAGE_JA) {
-        add_japanese(buf_str(line), &japanese);
-    }
-    (void)fprintf(to, "%s\n", buf_str(t->language == LANGUAGE_JA ? &japanese : line));
-    (void)fflush(to);
-    buf_done(line);
-}
-
-/* Show the complete lines that a pipe has. Returns false at its end. */
+/* Pass on what a pipe has. Returns false at its end. A closed terminal must not end the program. */
 static bool
-relay(const struct terminal *t, int fd, struct buf *line, FILE *to)
+relay(int fd, FILE *to)
 {
     char part[4096];
     ssize_t n = TEMP_FAILURE_RETRY(read(fd, part, sizeof(part)));
 
-    for (ssize_t i = 0; i < n; i++) {
-        if (part[i] == '\n') {
-            show_line(t, line, to);
-        } else {
-            buf_add(line, &part[i], 1);
-        }
-    }
-    if (n <= 0 && line->len > 0) {
-        show_line(t, line, to);
+    if (n > 0) {
+        (void)fwrite(part, 1, (size_t)n, to);
+        (void)fflush(to);
     }
     return n > 0;
 }
@@ -117,17 +76,15 @@ execute(const struct child *c, const char *const argv[], const char *const envir
 static bool
 attend(const struct operation *op, const struct child *c)
 {
-    OCF_BUF struct buf output = BUF_INIT(POOL_TEXT_MAX);
-    OCF_BUF struct buf errors = BUF_INIT(POOL_TEXT_MAX);
     struct pollfd fds[] = {
         {c->output[0], POLLIN, 0}, {c->errors[0], POLLIN, 0}, {op->deadline.cancel_fd, POLLIN, 0}};
 
     while ((fds[0].fd >= 0 || fds[1].fd >= 0) &&
            TEMP_FAILURE_RETRY(poll(fds, ARRAY_LEN(fds), -1)) > 0) {
-        if (fds[0].revents != 0 && !relay(op->t, fds[0].fd, &output, stdout)) {
+        if (fds[0].revents != 0 && !relay(fds[0].fd, stdout)) {
             fds[0].fd = -1;
         }
-        if (fds[1].revents != 0 && !relay(op->t, fds[1].fd, &errors, stderr)) {
+        if (fds[1].revents != 0 && !relay(fds[1].fd, stderr)) {
             fds[1].fd = -1;
         }
         if (fds[2].revents != 0) {
@@ -231,19 +188,23 @@ provide(struct operation *op, const char *service, const char *need)
 
 /* The operator's PGHOST or PGPORT would lead the program to another database. */
 static const char **
-environment_for(const char *service, const char *granted)
+environment_for(enum language language, const char *service, const char *granted)
 {
     const char **list = nullptr;
     size_t n = 0;
 
     for (char **each = environ; *each != nullptr; each++) {
         if (!text_begins_with(*each, "PG") && !text_begins_with(*each, "OCF_AWS_SERVICE=") &&
-            !text_begins_with(*each, "OCF_AWS_GRANTED=")) {
+            !text_begins_with(*each, "OCF_AWS_GRANTED=") &&
+            !text_begins_with(*each, "OCF_AWS_LANGUAGE=")) {
             ARRAY_PUSH(&list, &n, &(const char *){*each});
         }
     }
     ARRAY_PUSH(&list, &n, &(const char *){pool_format("OCF_AWS_SERVICE=%s", service)});
     ARRAY_PUSH(&list, &n, &(const char *){pool_format("OCF_AWS_GRANTED=%s", granted)});
+    ARRAY_PUSH(
+        &list, &n,
+        &(const char *){language == LANGUAGE_JA ? "OCF_AWS_LANGUAGE=ja" : "OCF_AWS_LANGUAGE=en"});
     ARRAY_PUSH(&list, &n, &(const char *){nullptr});
     return pool_keep(list);
 }
@@ -256,7 +217,7 @@ data_program_run(struct operation *op, const char *service, const char *const ar
     for (;;) {
         const char *need = nullptr;
 
-        STEP(run_once(op, argv, environment_for(service, granted), &need));
+        STEP(run_once(op, argv, environment_for(op->t->language, service, granted), &need));
         if (need == nullptr) {
             return STATUS_OK;
         }

@@ -137,11 +137,17 @@ int sending_end(struct sending *s, const char *node, bool is_removed, struct dea
 
 /* --- notify_delivery.c --- */
 
-/*! \brief Check a configured receiver as far as that is possible without a message. */
-int delivery_check(enum receiver receiver, const struct round *r, struct err *e) OCF_MUST_CHECK;
+/* After a failure, these functions add the finding "message-not-delivered" to `ret_problem`. */
 
-/*! \brief Deliver a message to a configured receiver. Each error has an advice. */
-int delivery_try(enum receiver receiver, const struct round *r, const struct notification *n,
-                 struct err *e) OCF_MUST_CHECK;
+/*! \brief Check a configured receiver as far as that is possible without a message. */
+bool delivery_check(enum receiver receiver, const struct round *r, struct findings *ret_problem);
+
+/*! \brief Deliver a message to a configured receiver. */
+bool delivery_try(enum receiver receiver, const struct round *r, const struct notification *n,
+                  struct findings *ret_problem) OCF_MUST_CHECK;
+
+/*! \brief Add that finding for an error. \p advice is a phrase, or nullptr for the error's own. */
+void delivery_add_error(const char *to, const struct err *e, const char *advice,
+                        struct findings *ret_problem);
 
 #endif

@@ -2,8 +2,10 @@
 /* Hand one message to SNS or to the user's program. */
 #include "aws/client.h"
 #include "aws/sns.h"
+#include "base/log.h"
 #include "base/program.h"
 #include "base/text.h"
+#include "findings/finding_text.h"
 #include "notify/notify.h"
 
 #include <errno.h>
@@ -14,33 +16,51 @@ constexpr int TOPIC_MS = 20000;
 constexpr int COMMAND_MS = 30000;
 constexpr int OUTPUT_MAX = 65536;
 
-static int
-find_region(const char *topic, char ret[ENDPOINT_REGION_MAX], struct err *e)
+static bool
+find_region(const char *topic, char ret[ENDPOINT_REGION_MAX], struct findings *ret_problem)
 {
     if (sns_topic_region(topic, ret)) {
-        return 0;
+        return true;
     }
-    (void)err_set(e, ERR_PARAM, "notify_topic is not the ARN of a topic");
-    return err_advise(e, "set it to arn:aws:sns:REGION:ACCOUNT:NAME");
+    struct finding *f = FINDING(ret_problem, "message-not-delivered", "receiver", topic);
+
+    finding_set_phrase(f, "error", "no-topic");
+    finding_set_phrase(f, "advice", "set-topic");
+    return false;
 }
 
-static int
-advise_on_topic(struct err *e)
+/* Return the phrase for an error of SNS, or nullptr if the error's own advice is better. */
+static const char *
+advice_on_topic(const struct err *e)
 {
     if (text_begins_with(e->aws_code, "KMS")) {
-        return err_advise(e, "allow the nodes to use the KMS key of the topic");
+        return "allow-topic-key";
     }
     if (e->code != -ERR_SERVICE && err_class(e->code) == ERR_CLASS_TRANSIENT) {
-        return err_advise(e, "check the way to SNS: a VPC endpoint, a NAT gateway or notify_proxy");
+        return "check-way-to-sns";
     }
-    if (e->code == -ERR_THROTTLED || message_advice(e)[0] == '\0') {
-        return err_advise(e, "check the topic in the console of SNS");
-    }
-    return e->code;
+    return e->code == -ERR_THROTTLED || message_advice(e)[0] == '\0' ? "check-topic" : nullptr;
 }
 
-static int
-publish(const char *topic, const struct round *r, const struct notification *n, struct err *e)
+void
+delivery_add_error(const char *to, const struct err *e, const char *advice,
+                   struct findings *ret_problem)
+{
+    char cause[MESSAGE_MAX];
+
+    message_cause(nullptr, e, cause, sizeof(cause));
+    struct finding *f =
+        FINDING(ret_problem, "message-not-delivered", "receiver", to, "error", cause, "advice",
+                message_advice(e), "seconds", NUMBER(COMMAND_MS / 1000));
+
+    if (advice != nullptr) {
+        finding_set_phrase(f, "advice", advice);
+    }
+}
+
+static bool
+publish(const char *topic, const struct round *r, const struct notification *n,
+        struct findings *ret_problem)
 {
     const struct deadline d = deadline_cap(r->deadline, TOPIC_MS);
     const struct aws_options options = {.endpoint_url =
@@ -53,80 +73,103 @@ publish(const char *topic, const struct round *r, const struct notification *n, 
     struct aws_client client = {.options = &options, .cache = &cache};
     struct aws_session *session = nullptr;
     char region[ENDPOINT_REGION_MAX];
+    struct err e = {};
     int rc = 0;
 
-    TRY(find_region(topic, region, e));
+    if (!find_region(topic, region, ret_problem)) {
+        return false;
+    }
     /* The alarms of all clusters have the same ids, and the clusters may share a topic. */
     BUF_CAT(&id, n->id, " ", n->subject);
     cache_open(&cache, getenv("HA_RSCTMP"));
-    rc = aws_client_session_in(&client, region, d, &session, e);
+    rc = aws_client_session_in(&client, region, d, &session, &e);
     if (rc == 0) {
         const struct sns_message m = {buf_str(&id), n->kind, n->subject, n->text};
 
-        rc = sns_publish(session, topic, &m, d, e);
+        rc = sns_publish(session, topic, &m, d, &e);
     }
     aws_client_done(&client);
     cache_close(&cache);
-    return rc < 0 ? advise_on_topic(e) : 0;
+    if (rc < 0) {
+        log_info("SNS has not taken the message: %s", e.text);
+        delivery_add_error(topic, &e, advice_on_topic(&e), ret_problem);
+    }
+    return rc == 0;
 }
 
-static int
-check_program(const char *path, struct err *e)
+static bool
+check_program(const char *path, struct findings *ret_problem)
 {
     struct stat file;
+    const char *fault = nullptr;
+    const char *reason = "";
 
     if (path[0] != '/') {
-        (void)err_set(e, ERR_PARAM, "notify_command is not an absolute path");
+        fault = "program-relative";
     } else if (stat(path, &file) < 0 || access(path, X_OK) < 0) {
-        (void)err_set(e, ERR_SYSTEM, "cannot run %s: %s", path, strerror(errno));
+        fault = "program-not-run";
+        reason = strerror(errno);
     } else if (!S_ISREG(file.st_mode) || file.st_uid != 0 ||
                (file.st_mode & (S_IWGRP | S_IWOTH)) != 0) {
-        (void)err_set(e, ERR_PARAM_LOCAL, "it is not a file that only root can change");
+        fault = "program-unsafe";
     } else {
-        return 0;
+        return true;
     }
-    return err_advise(e, "install the program with owner root and mode 755, and give its path "
-                         "without arguments");
+    struct finding *f =
+        FINDING(ret_problem, "message-not-delivered", "receiver", path, "errno", reason);
+
+    finding_set_phrase(f, "error", fault);
+    finding_set_phrase(f, "advice", "install-program");
+    return false;
 }
 
-static int
-run_program(const char *path, const struct round *r, const struct notification *n, struct err *e)
+static bool
+run_program(const char *path, const struct round *r, const struct notification *n,
+            struct findings *ret_problem)
 {
     const char *const argv[] = {path, n->subject, nullptr};
     OCF_BUF struct buf output = BUF_INIT(OUTPUT_MAX);
+    struct err e = {};
     int rc = 0;
 
-    TRY(check_program(path, e));
+    if (!check_program(path, ret_problem)) {
+        return false;
+    }
     if (setenv("OCF_AWS_ID", n->id, 1) < 0 || setenv("OCF_AWS_KIND", n->kind, 1) < 0) {
         no_memory();
     }
-    rc = program_feed(argv, n->text, deadline_cap(r->deadline, COMMAND_MS), &output, e);
+    rc = program_feed(argv, n->text, deadline_cap(r->deadline, COMMAND_MS), &output, &e);
     if (rc > 0) {
         const char *text = output.data == nullptr ? "" : text_trim(output.data);
         const char *last_line = strrchr(text, '\n');
 
-        (void)err_set(e, ERR_SYSTEM, "the program ends with code %d and the output \"%.200s\"", rc,
+        /* `ocf-aws report` masks the output after these words, so it must not be a value of its
+         * own. */
+        (void)err_set(&e, ERR_SYSTEM, "the program ends with code %d and the output \"%.200s\"", rc,
                       last_line == nullptr ? text : last_line + 1);
     }
-    return rc == 0
-               ? 0
-               : err_advise(e, "make the program exit with 0 within %d seconds", COMMAND_MS / 1000);
+    if (rc != 0) {
+        delivery_add_error(path, &e, "mend-program", ret_problem);
+    }
+    return rc == 0;
 }
 
-int
-delivery_check(enum receiver receiver, const struct round *r, struct err *e)
+bool
+delivery_check(enum receiver receiver, const struct round *r, struct findings *ret_problem)
 {
     const char *to = notify_setting(r->cib, receiver_names[receiver].parameter);
     char region[ENDPOINT_REGION_MAX];
 
-    return receiver == RECEIVER_TOPIC ? find_region(to, region, e) : check_program(to, e);
+    return receiver == RECEIVER_TOPIC ? find_region(to, region, ret_problem)
+                                      : check_program(to, ret_problem);
 }
 
-int
+bool
 delivery_try(enum receiver receiver, const struct round *r, const struct notification *n,
-             struct err *e)
+             struct findings *ret_problem)
 {
     const char *to = notify_setting(r->cib, receiver_names[receiver].parameter);
 
-    return receiver == RECEIVER_TOPIC ? publish(to, r, n, e) : run_program(to, r, n, e);
+    return receiver == RECEIVER_TOPIC ? publish(to, r, n, ret_problem)
+                                      : run_program(to, r, n, ret_problem);
 }

@@ -32,9 +32,9 @@ struct sending {
     struct ledger sent;
     uint64_t claim;
     uint64_t tested;
-    struct err problem;
-    bool prefers_alarm;   /* an event that the receiver always rejects must not hold up alarms */
-    bool has_failed_test; /* the problem stays, although no message is due */
+    struct findings problem; /* of the last attempt; at most one */
+    bool prefers_alarm;      /* an event that the receiver always rejects must not hold up alarms */
+    bool has_failed_test;    /* the problem stays, although no message is due */
     uint64_t failing_since_ms;
     uint64_t retry_at_ms;
     uint64_t other_claims; /* their sum, and since when that is unchanged */
@@ -59,6 +59,7 @@ sending_free(struct sending *s)
 {
     if (s != nullptr) {
         ledger_done(&s->sent);
+        findings_done(&s->problem);
         free(s->to);
         free(s);
     }
@@ -72,13 +73,10 @@ show_state(const struct sending *s, const struct round *r, struct err *e)
     OCF_SENDERS struct senders all = {};
     OCF_BUF struct buf shown = BUF_INIT(NODE_DATA_MAX);
     OCF_BUF struct buf text = BUF_INIT(NODE_DATA_MAX);
-    struct err problem = s->problem;
-    char cause[MESSAGE_MAX];
 
-    if (problem.code < 0 || delivery_check(s->receiver, r, &problem) < 0) {
-        message_cause(nullptr, &problem, cause, sizeof(cause));
-        FINDING(&problems, "message-not-delivered", "receiver", s->to, "error", cause, "advice",
-                message_advice(&problem));
+    findings_merge(&problems, &s->problem);
+    if (problems.n == 0) {
+        (void)delivery_check(s->receiver, r, &problems);
     }
     sender_write(&(struct sender){.claim = s->claim, .tested = s->tested, .problems = problems},
                  &text);
@@ -141,7 +139,7 @@ claim(struct sending *s, const struct round *r, struct err *e)
 static void
 forget_problem(struct sending *s)
 {
-    s->problem = (struct err){};
+    findings_done(&s->problem);
     s->has_failed_test = s->prefers_alarm = false;
     s->failing_since_ms = s->retry_at_ms = 0;
 }
@@ -151,12 +149,14 @@ deliver(struct sending *s, const struct round *r, const struct notification *n)
 {
     uint64_t now_ms = 0;
 
-    if (delivery_try(s->receiver, r, n, &s->problem) == 0) {
+    findings_done(&s->problem);
+    if (delivery_try(s->receiver, r, n, &s->problem)) {
         log_info("message %s is delivered to %s", n->id, s->to);
         forget_problem(s);
         return true;
     }
-    log_info("message %s is not delivered to %s: %s", n->id, s->to, s->problem.text);
+    log_info("message %s is not delivered to %s: %s", n->id, s->to,
+             finding_get(s->problem.items, "error"));
     s->prefers_alarm = !s->prefers_alarm;
     now_ms = deadline_now_ms(r->deadline);
     s->failing_since_ms = s->failing_since_ms == 0 ? now_ms : s->failing_since_ms;
@@ -295,9 +295,8 @@ sending_round(struct sending *s, struct ledger *alarms, const struct round *r, s
         forget_problem(s);
     }
     rc = send_next(s, alarms, r, e);
-    if (rc < 0 && s->problem.code == 0) {
-        s->problem = *e;
-        (void)err_advise(&s->problem, "read Pacemaker's log on that node");
+    if (rc < 0 && s->problem.n == 0) {
+        delivery_add_error(s->to, e, "read-log", &s->problem);
     }
     s->claim = 0;
     TRY(show_state(s, r, e));

@@ -52,7 +52,7 @@ look_for_original(struct operation *op, bool *ret_is_copy)
             "稼働中のコピー元からアドレスを奪うおそれがあります: %s。"
             "訓練であれば対処は不要です。訓練でなければコピー元のインスタンスを停止するか、"
             "コピー元がサービスを提供できないことを確認して --force を指定してください",
-            operation_error(op, &e));
+            e.text);
     }
     return STATUS_OK;
 }

@@ -49,12 +49,11 @@ new_failure(const struct operation *op, const struct service *s, const char *nod
     for (size_t i = 0; i < s->n_members; i++) {
         const char *id = resource_id(s->members[i]);
         const struct xml_node *failed = new_failure_of(id, node, cibs);
-        struct err e = {};
 
         if (failed != nullptr) {
-            (void)err_set(&e, ERR_SYSTEM, "%s", failed_operation_reason(failed));
             return TEXT(op, "the %s of %s has failed on %s: %s", "%s が失敗しました (%s、%s): %s",
-                        cib_attribute(failed, "operation"), id, node, operation_error(op, &e));
+                        cib_attribute(failed, "operation"), id, node,
+                        finding_failure_text(failed, op->t->language));
         }
     }
     return nullptr;

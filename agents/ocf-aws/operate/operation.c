@@ -4,7 +4,6 @@
 
 #include "base/parse.h"
 #include "base/text.h"
-#include "cli/translation.h"
 #include "history/history.h"
 #include "status/views.h"
 #include "verdict/judge.h"
@@ -104,10 +103,7 @@ operation_give_up(struct operation *op, const char *why)
 const char *
 operation_error(const struct operation *op, const struct err *e)
 {
-    OCF_BUF struct buf text = BUF_INIT(FINDING_TEXT_MAX);
-
-    translation_add(op->t->language, e->text, &text);
-    return pool_copy(buf_str(&text), text.len);
+    return TEXT(op, "%s", "エラーが発生しました: %s", e->text);
 }
 
 enum status
@@ -115,6 +111,12 @@ operation_expect(struct operation *op, int rc, const struct err *e)
 {
     if (rc == -ERR_CANCELLED) {
         return GIVE_UP(op, "interrupted", "中断されました");
+    }
+    if (rc == -ERR_CONFLICT) { /* the lease is lost */
+        return operation_give_up(
+            op,
+            terminal_say(op->t, e->text,
+                         "このコマンドの実行権が失効したか、クラスターがクォーラムを失いました"));
     }
     return rc < 0 ? operation_give_up(op, operation_error(op, e)) : STATUS_OK;
 }
@@ -190,7 +192,7 @@ operation_look(struct operation *op)
             "this node cannot ask the cluster: %s. Run the command on a node whose cluster runs%s",
             "このノードからクラスターに問い合わせできません: "
             "%s。クラスターが動いているノードで実行してください%s",
-            operation_error(op, &e),
+            e.text,
             strcmp(op->verb, "drain") == 0
                 ? TEXT(op, ", with the name of the node to drain", " (切り離すノードの名前を指定)")
                 : "");
@@ -266,7 +268,7 @@ operation_announce(struct operation *op, const char *verb, const char *subject)
 
     if (history_announce(verb, subject, operation_limit(op, LOOK_MS), &e) < 0) {
         TELL(op, "the history will not name this command: %s",
-             "このコマンドは履歴に原因として記録されません: %s", operation_error(op, &e));
+             "このコマンドは履歴に原因として記録されません: %s", e.text);
     }
 }
 
@@ -335,7 +337,7 @@ operation_end_turn(struct operation *op)
     if (lease_release(&op->lease, &e) < 0) {
         TELL(op, "the constraints of this command end by themselves within %d s (%s)",
              "このコマンドの制約は %d 秒以内に自動的に失効します (%s)", (int)op->lease.term_s,
-             operation_error(op, &e));
+             e.text);
     }
 }
 

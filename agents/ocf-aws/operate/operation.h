@@ -56,7 +56,7 @@ void operation_tell(struct operation *op, const char *line);
 /*! \brief Print an error, and whether anything was changed. */
 enum status operation_give_up(struct operation *op, const char *why);
 
-/*! \brief Return the text of an error in the operator's language. */
+/*! \brief Return the text of an error as a reason for giving up. */
 const char *operation_error(const struct operation *op, const struct err *e);
 
 /*! \brief Give up if \p rc is negative. */

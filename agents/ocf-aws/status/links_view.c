@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The details of `ocf-aws status -v`: each route, record or address, and what a failover would do.
  */
-#include "cli/translation.h"
 #include "cluster/cluster_nodes.h"
 #include "cluster/resources.h"
 #include "status/views.h"
@@ -30,9 +29,7 @@ add_links(struct terminal *t, const struct overview *o, const struct service *s,
         add_word(t, finding_get(f, "address"));
         target = target[0] == '\0' ? node : target;
         if (strcmp(node, s->active) == 0 && fault[0] != '\0') {
-            buf_adds(&t->text, "(");
-            translation_add(t->language, fault, &t->text);
-            buf_adds(&t->text, ")\n");
+            SAY(t, "(%s)\n", "(異常: %s)\n", fault);
         } else if (strcmp(node, s->active) == 0) {
             SAY(t, "leads to %s\n", "-> %s\n", target);
         } else {

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The commands that judge the cluster and change nothing: status, check, explain and report. */
 #include "cli/commands.h"
-#include "cli/translation.h"
 #include "status/views.h"
 #include "verdict/judge.h"
 #include "verdict/request.h"
@@ -106,12 +105,9 @@ look(struct terminal *t, const struct call *call, enum purpose purpose)
     struct err e = {};
 
     if (from != nullptr && read_report(from, d, &s, &p, &e) < 0) {
-        OCF_BUF struct buf why = BUF_INIT(FINDING_TEXT_MAX);
 
-        translation_add(t->language, e.text, &why);
         return FAIL(t, STATUS_UNKNOWN, "--from=\"%s\": %s; allowed is the output of ocf-aws report",
-                    "--from=\"%s\": %s。ocf-aws report の出力を指定してください", from,
-                    buf_str(&why));
+                    "--from=\"%s\": %s。ocf-aws report の出力を指定してください", from, e.text);
     }
     if (is_check && isatty(STDERR_FILENO)) {
         (void)fputs(terminal_say(t, "Asking all nodes...\n", "すべてのノードで確認しています...\n"),

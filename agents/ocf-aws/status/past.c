@@ -50,8 +50,8 @@ previous(const struct past *p, const struct history_event *later)
 static void
 add_unread(const struct terminal *t, const struct past *p, struct buf *ret)
 {
-    buf_adds(ret, terminal_say(t, "The history cannot be read: ", "履歴を読み取れません: "));
-    finding_add_message(t->language, p->unread.text, ret);
+    BUF_CAT(ret, terminal_say(t, "The history cannot be read: ", "履歴を読み取れません: "),
+            p->unread.text);
 }
 
 void

@@ -160,8 +160,7 @@ script_output(const char *line)
                   {"check_url: ", ": "},
                   {"cannot open a socket: ", ": "},
                   {"cannot run the check command: ", ": "},
-                  {" and the output", " "},
-                  {"出力:", ""}};
+                  {" and the output", " "}};
     const char *first = nullptr;
 
     for (size_t i = 0; i < ARRAY_LEN(quotes); i++) {

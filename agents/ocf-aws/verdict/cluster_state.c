@@ -5,6 +5,7 @@
 #include "cluster/failed_operation.h"
 #include "cluster/resources.h"
 #include "findings/faults.h"
+#include "findings/finding_text.h"
 #include "verdict/rules.h"
 
 constexpr uint64_t REPAIR_SHOWN_S = DAY_MS / MS_PER_S;
@@ -262,7 +263,7 @@ check_failures(struct overview *o, const char *node)
         finding_set(f, "resource", id);
         finding_set(f, "node", node);
         finding_set(f, "at", cib_attribute(ops[i], "last-rc-change"));
-        finding_set(f, "reason", failed_operation_reason(ops[i]));
+        finding_set_failure(f, "reason", ops[i]);
     }
 }
 
@@ -287,10 +288,12 @@ check_degraded(struct overview *o, const char *node)
 
         if (!has_own_report && placement_is_on(o, id, node) &&
             !has_attribute(o, node, FAULT_ATTRIBUTE_PREFIX, id)) {
-            FINDING(&o->findings, "degraded", "resource", id, "on", node, "error",
-                    failed_operation_reason(ops[i]), "advice",
-                    "search the troubleshooting page, or that of the agent, for these words",
-                    "command", "", "since", cib_attribute(ops[i], "last-rc-change"));
+            struct finding *f =
+                FINDING(&o->findings, "degraded", "resource", id, "on", node, "command", "",
+                        "since", cib_attribute(ops[i], "last-rc-change"));
+
+            finding_set_failure(f, "error", ops[i]);
+            finding_set_phrase(f, "advice", "search-for-words");
         }
     }
 }

@@ -5,6 +5,7 @@
 #include "check/check.h"
 #include "check/senders.h"
 #include "cluster/resources.h"
+#include "findings/finding_text.h"
 #include "verdict/rules.h"
 
 #include <sys/param.h>
@@ -43,7 +44,7 @@ check_settings(struct overview *o)
     }
     overview_drop(o, is_part_of_move, nullptr);
     if (o->findings.n == n_before) {
-        FINDING(&o->findings, "passed", "what", "settings of the cluster");
+        PASSED(&o->findings, "cluster-settings");
     }
 }
 

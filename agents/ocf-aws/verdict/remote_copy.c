@@ -3,6 +3,7 @@
 #include "base/parse.h"
 #include "cluster/node_attribute.h"
 #include "cluster/resources.h"
+#include "findings/finding_text.h"
 #include "verdict/rules.h"
 
 #include <stdio.h>
@@ -49,7 +50,7 @@ static struct finding *
 add_finding(const struct copy *c, struct findings *list)
 {
     if (is(c, "sending")) {
-        return FINDING(list, "passed", "what", "replication between the regions");
+        return PASSED(list, "regions-replicate");
     }
     if (is(c, "unprotected")) {
         return FINDING(list, "region-not-replicating");

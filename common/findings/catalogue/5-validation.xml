@@ -2,7 +2,7 @@
 <findings title="Parameters and AWS" title-ja="パラメーターと AWS">
   <finding id="iam-denied" scope="resource" severity="error" exit="4">
     <cause>{error}</cause>
-    <cause-ja>{error}</cause-ja>
+    <cause-ja>権限が不足しています: {error}</cause-ja>
     <short>{short}</short>
     <remedy>{advice}</remedy>
     <remedy-ja>{advice}</remedy-ja>
@@ -13,7 +13,7 @@
   </finding>
   <finding id="credentials" scope="resource" severity="error" exit="1">
     <cause>{error}</cause>
-    <cause-ja>{error}</cause-ja>
+    <cause-ja>AWS の認証に失敗しました: {error}</cause-ja>
     <short>{short}</short>
     <remedy>{advice}</remedy>
     <remedy-ja>{advice}</remedy-ja>
@@ -24,7 +24,7 @@
   </finding>
   <finding id="no-answer" scope="resource" severity="error" exit="1">
     <cause>{error}</cause>
-    <cause-ja>{error}</cause-ja>
+    <cause-ja>正常な応答が得られません: {error}</cause-ja>
     <short>{short}</short>
     <remedy>{advice}</remedy>
     <remedy-ja>{advice}</remedy-ja>
@@ -65,7 +65,7 @@
   </finding>
   <finding id="wrong-parameter" scope="resource" severity="error" exit="6">
     <cause>{error}</cause>
-    <cause-ja>{error}</cause-ja>
+    <cause-ja>設定に誤りがあります: {error}</cause-ja>
     <short>{short}</short>
     <remedy>{advice}</remedy>
     <remedy-ja>{advice}</remedy-ja>
@@ -76,7 +76,7 @@
   </finding>
   <finding id="wrong-on-node" scope="resource" severity="error" exit="2">
     <cause>{error}</cause>
-    <cause-ja>{error}</cause-ja>
+    <cause-ja>設定がこのノードに合っていません: {error}</cause-ja>
     <short>{short}</short>
     <remedy>{advice}</remedy>
     <remedy-ja>{advice}</remedy-ja>
@@ -87,7 +87,7 @@
   </finding>
   <finding id="start-would-fail" scope="resource" severity="error" exit="1">
     <cause>{error}</cause>
-    <cause-ja>{error}</cause-ja>
+    <cause-ja>起動は失敗します: {error}</cause-ja>
     <short>{short}</short>
     <remedy>{advice}</remedy>
     <remedy-ja>{advice}</remedy-ja>
@@ -98,7 +98,7 @@
   </finding>
   <finding id="agent-warning" scope="resource" severity="warning">
     <cause>{error}</cause>
-    <cause-ja>{error}</cause-ja>
+    <cause-ja>エージェントからの警告: {error}</cause-ja>
     <short>{short}</short>
     <remedy>{advice}</remedy>
     <remedy-ja>{advice}</remedy-ja>

@@ -1559,9 +1559,9 @@ ocf_finding_is_one_line_without_commands(void **)
     struct fake_instance_stderr caught;
 
     fake_instance_stderr_begin(&caught);
-    ocf_passed(&ctx, "record \"%s\"", "a\nocf-exit-reason:b\x1b[2J\xc2\x9b\xff");
+    OCF_PASSED(&ctx, "zone-given", "zone", "a\nocf-exit-reason:b\x1b[2J\xc2\x9b\xff");
     fake_instance_stderr_end(&caught, told, sizeof(told));
-    assert_string_equal(told, "ok: record \"a ocf-exit-reason:b [2J ?\"\n");
+    assert_string_equal(told, "ok: hosted zone a ocf-exit-reason:b [2J ?\n");
 }
 
 static void

@@ -101,6 +101,9 @@ def test_manual_and_faults_of_the_receivers(lab: Lab) -> None:
     assert code == 2
     assert "IAM denies sns:Publish" in said
     assert f"cannot run {PROGRAM}: No such file" in said
+    japanese = lab.exec("n1", "env", "LANG=ja_JP.UTF-8", "ocf-aws", "status", check=False).stdout
+    assert f"{PROGRAM} を実行できません: No such file" in japanese
+    assert "対処: プログラムを所有者 root" in japanese
 
     mail = 'mail() { { printf "<%s>" "$@"; cat; grep NoNewPrivs /proc/$$/status; } >/tmp/mail; }'
     install(lab, f"{mail}\n{script}")

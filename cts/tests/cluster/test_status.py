@@ -20,6 +20,7 @@ from harness.status import CRITICAL, OK, SETTLE_S, UNKNOWN, WARNING, Status
 from harness.web_group import ADDRESS, GROUP
 from lab.handle import Lab
 from lab.state import until
+from tests.unit.test_japanese_output import stray_english
 
 pytestmark = pytest.mark.long
 
@@ -96,6 +97,13 @@ def test_status_calls_no_aws_service(lab: Lab) -> None:
     assert "AF_INET" not in calls.stderr
     assert calls.stdout.count("by ReplaceRoute: allowed") == len(Ec2(lab).targets())
     status.record(lab, "n1", "healthy")
+
+
+def test_checks_that_pass_are_named_in_japanese(lab: Lab) -> None:
+    said = lab.exec("n1", "env", "LANG=ja_JP.UTF-8", "ocf-aws", "check", "-v").stdout
+    assert "ReplaceRoute のドライランに成功しました (rtb-" in said
+    assert "すべてのノードのフェンシング" in said
+    assert stray_english(said.splitlines()) == []
 
 
 SETTINGS = {

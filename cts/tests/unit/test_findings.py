@@ -15,9 +15,13 @@ from tools.findings_page import PLACEHOLDER, PLACES, SEVERITIES, text_of
 
 ENTRIES = [entry for file in findings_page.files() for entry in file]
 BY_ID = {entry.get("id"): entry for entry in ENTRIES}
+PHRASES = {
+    phrase.attrib["id"]: phrase
+    for phrase in ET.parse(findings_page.CATALOGUE / "phrases.xml").getroot()
+}
 SOURCES = {
     str(path.relative_to(REPOSITORY)): path.read_text()
-    for pattern in ("common/*/*.[ch]", "agents/*/*.[ch]")
+    for pattern in ("common/*/*.[ch]", "agents/**/*.[ch]")
     for path in sorted(REPOSITORY.glob(pattern))
     if path.parent.name != "tests"
 }
@@ -70,7 +74,7 @@ def calls(source: str, name: str) -> Iterator[tuple[str, list[str | None]]]:
 
 def uses(path: str, source: str) -> Iterator[Use]:
     """A finding has the values of its own call, and those that its file sets afterwards."""
-    later = {arguments[1] for _, arguments in calls(source, "finding_set")}
+    later = {arguments[1] for _, arguments in calls(source, "finding_set(?:_phrase|_failure)?")}
     if any(calls(source, "finding_set_error")):
         later |= SET_FROM_AN_ERROR
     for _, (_list, *words) in calls(source, "FINDING|OCF_FINDING"):
@@ -159,6 +163,25 @@ def test_each_placeholder_gets_a_value() -> None:
         for name in sorted(placeholders(*BY_ID[use.id].itertext()) - use.values - SET_BY_CALLERS)
     ]
     assert lacking == []
+
+
+def test_each_phrase_of_the_source_is_in_the_catalogue() -> None:
+    places = {"(?:OCF_)?PASSED|ocf_finding_of_phrase|not_checked": 1, "finding_set_phrase": 2}
+    used = {
+        arguments[place]
+        for source in SOURCES.values()
+        for function, place in places.items()
+        for _, arguments in calls(source, function)
+    }
+    assert used - {None} - PHRASES.keys() == set()
+
+
+def test_each_phrase_is_used_by_a_file_that_sets_its_values() -> None:
+    def is_used(phrase: ET.Element) -> bool:
+        words = {phrase.attrib["id"], *placeholders(phrase.attrib["en"], phrase.attrib["ja"])}
+        return any(all(f'"{word}"' in source for word in words) for source in SOURCES.values())
+
+    assert [name for name, phrase in PHRASES.items() if not is_used(phrase)] == []
 
 
 def test_calls_are_read_from_the_source() -> None:
