@@ -74,7 +74,7 @@ class ConcurrentAgents:
             why = "each node has a listener of its own"
             yield Cell(self.agent.name, self.row, "starts on two nodes", not_applicable=why)
 
-    def run_many(self, count: int = MANY) -> Iterator[Cell]:
+    def run_many(self) -> Iterator[Cell]:
         """M2: the resources of a big cluster, all at the same time and under quotas."""
         self.lab.control.settings(quotas=True)
         try:
@@ -88,7 +88,7 @@ class ConcurrentAgents:
                     self.runner.empty_cache(ACTIVE)
                 if action == "start" and self.agent.at_aws:
                     self.agent.place(self.lab, self.agent.other)
-                yield self._cell(name, self._at_once(count, action, cold, options))
+                yield self._cell(name, self._at_once(MANY, action, cold, options))
         finally:
             self.lab.control.settings(quotas=False)
 

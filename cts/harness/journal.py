@@ -28,7 +28,9 @@ def present_code() -> str:
         for file in (top, *sorted(top.rglob("*"))):
             is_cache = any(part.endswith(("_cache", "__pycache__")) for part in file.parts[-4:])
             if file.is_file() and not is_cache:
-                checksum.update(bytes(file) + file.read_bytes())
+                # A build may rename it at this moment.
+                with contextlib.suppress(FileNotFoundError):
+                    checksum.update(bytes(file) + file.read_bytes())
     revision = subprocess.check_output(["cts/release/revision"], cwd=REPOSITORY, text=True)
     return f"{revision.strip()}/{checksum.hexdigest()[:8]}"
 

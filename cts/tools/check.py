@@ -125,7 +125,13 @@ def run_pytest(options: argparse.Namespace, part: str, more: list[str]) -> Count
     # Each test of the part `setup` has its own lab.
     command += [f"--dist={'worksteal' if part == 'setup' else 'loadscope'}"]
     command += [*more, *tests, *options.pytest.split()]
-    done = subprocess.run(command, check=False)
+    with subprocess.Popen(command) as done:
+        try:
+            done.wait()
+        except KeyboardInterrupt:
+            # pytest has the signal too, and removes its labs.
+            done.wait()
+            sys.exit("interrupted" + "; the same command resumes" * options.resume)
     if not report.exists():
         return Count(failed=1)
     found = ElementTree.fromstring(report.read_bytes())
