@@ -6,6 +6,7 @@
  * might have to answer, so the protocol and the sites of the configuration do not matter. Whatever
  * cannot be found out counts as success, because a failure restarts the service.
  */
+#include "base/array.h"
 #include "base/buffer.h"
 #include "base/deadline.h"
 #include "base/listeners.h"
@@ -15,6 +16,7 @@
 
 #include <dirent.h>
 #include <fcntl.h>
+#include <glob.h>
 #include <poll.h>
 #include <stdio.h>
 #include <sys/socket.h>
@@ -56,13 +58,17 @@ is_master(int proc_fd, const char *pid, const char *config)
     return option != nullptr && strcmp(option + strlen(" -c "), config) == 0;
 }
 
-/* Find the socket of this nginx with the lowest port. All workers serve all ports. */
+/*
+ * Find the socket of this nginx with the lowest port, and one at which a connection waits, if any.
+ * All workers serve all ports.
+ */
 static bool
-find_listener(const char *config, struct listener *ret)
+find_listeners(const char *config, struct listener *ret_lowest, struct listener *ret_busy)
 {
     OCF_LISTENERS struct listeners all = {};
     DIR *proc = listeners_find(LISTENERS_ANY_PORT, &all, nullptr) < 0 ? nullptr : opendir("/proc");
     struct listener lowest = {};
+    struct listener busy = {};
 
     if (proc == nullptr) {
         return false;
@@ -74,15 +80,76 @@ find_listener(const char *config, struct listener *ret)
             continue;
         }
         for (struct listener *l = all.items; l < all.items + all.n; l++) {
-            if ((lowest.port == 0 || l->port < lowest.port) &&
-                listeners_are_held_by(&(struct listeners){.items = l, .n = 1}, pid)) {
-                lowest = *l;
+            if (listeners_are_held_by(&(struct listeners){.items = l, .n = 1}, pid)) {
+                lowest = lowest.port == 0 || l->port < lowest.port ? *l : lowest;
+                busy = l->backlog > busy.backlog ? *l : busy;
             }
         }
     }
     (void)closedir(proc);
-    *ret = lowest;
+    *ret_lowest = lowest;
+    *ret_busy = busy;
     return lowest.port != 0;
+}
+
+/* Add the files of an `include` to a list. The pattern is relative to the main file. */
+static void
+add_included(const char *config, const char *pattern, glob_t *files)
+{
+    const char *slash = pattern[0] == '/' ? nullptr : strrchr(config, '/');
+    OCF_BUF struct buf path = BUF_INIT(TEXT_MAX);
+
+    buf_addf(&path, "%.*s%s", slash == nullptr ? 0 : (int)(slash + 1 - config), config, pattern);
+    (void)glob(buf_str(&path), GLOB_APPEND, nullptr, files);
+}
+
+/* Whether a file may have a `stream` block. The files that it includes are added to the list. */
+static bool
+file_may_have_stream(const char *config, const char *file, glob_t *files)
+{
+    constexpr size_t FILE_MAX = 16 << 20;
+    OCF_CLOSE int fd = open(file, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+    OCF_BUF struct buf text = BUF_INIT(FILE_MAX);
+    OCF_FREE char *copy = nullptr;
+    const char *directive = nullptr;
+
+    if (fd < 0 || buf_read(&text, fd) < 0) {
+        return true;
+    }
+    copy = must_have(strdup(buf_str(&text)));
+    for (char *rest = copy, *line = nullptr; (line = strsep(&rest, "\n")) != nullptr;) {
+        line[strcspn(line, "#")] = '\0';
+        for (char *part = nullptr; (part = strsep(&line, ";{}")) != nullptr;) {
+            for (const char *word = nullptr; (word = strsep(&part, " \t\r\"'")) != nullptr;) {
+                if (word[0] != '\0' && directive == nullptr) {
+                    directive = word;
+                } else if (word[0] != '\0' && strcmp(directive, "include") == 0) {
+                    add_included(config, word, files);
+                }
+            }
+            if (directive != nullptr && strcmp(directive, "stream") == 0) {
+                return true;
+            }
+            directive = line == nullptr ? directive : nullptr; /* it may go on in the next line */
+        }
+    }
+    return false;
+}
+
+/* `nginx -T` would resolve the names of all backends, so the files are read here. */
+static bool
+may_have_stream(const char *config)
+{
+    constexpr size_t FILES_MAX = 10000; /* ends a circle of includes */
+    OCF_CLEANUP(globfree) glob_t files = {};
+
+    (void)glob(config, GLOB_NOCHECK, nullptr, &files);
+    for (size_t i = 0; i < files.gl_pathc; i++) {
+        if (i == FILES_MAX || file_may_have_stream(config, files.gl_pathv[i], &files)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* Return how many connections wait at the address of a listener; 0 if that is unknown. */
@@ -167,9 +234,10 @@ main(void)
     OCF_BUF struct buf passed = BUF_INIT(TEXT_MAX);
     uint64_t timeout_ms = 0;
     struct listener at;
+    struct listener busy;
     bool has_passed = false;
 
-    if (!find_listener(config, &at)) {
+    if (!find_listeners(config, &at, &busy)) {
         return EXIT_SUCCESS;
     }
     if (!parse_number(variable("OCF_RESKEY_CRM_meta_timeout", ""), &timeout_ms)) {
@@ -181,7 +249,12 @@ main(void)
     has_passed = cache_get(&state, buf_str(&key), &passed) &&
                  strcmp(buf_str(&passed), buf_str(&present)) == 0;
 
-    if (accepts(&at, deadline_in(&clock_system, nullptr, timeout_ms / 2, -1))) {
+    /*
+     * A stream proxy passes each connection on, and a backend such as MariaDB blocks a host whose
+     * connections keep ending before the login. So such a server is tried only if a client waits.
+     */
+    at = may_have_stream(config) ? busy : at;
+    if (at.port == 0 || accepts(&at, deadline_in(&clock_system, nullptr, timeout_ms / 2, -1))) {
         if (!has_passed) {
             cache_put(&state, buf_str(&key), buf_str(&present), present.len);
         }

@@ -26,6 +26,22 @@ http {
     }
 }
 """
+# The backend of this proxy logs each connection.
+PROXY = """
+stream {
+    log_format port $server_port;
+    server { listen 8080; proxy_pass 127.0.0.1:8081; }
+    server { listen 8081; return ""; access_log /srv/connections port; }
+}
+"""
+WITH_PROXY = """
+include /etc/nginx/modules-enabled/*stream.conf;
+include /usr/share/nginx/modules/*stream.conf*;
+pid /run/nginx.pid;
+error_log /var/log/nginx.log;
+events { }
+include proxy*.conf;
+"""
 WORKERS = "-P $(cat /run/nginx.pid)"
 
 
@@ -99,3 +115,12 @@ def test_firewall_does_not_fail_the_monitor(nginx, verdict):
     code = nginx.act("monitor")
     nginx.sh("nft delete table inet closed")
     assert code == OK
+
+
+def test_backend_of_a_stream_proxy_gets_no_connection(nginx):
+    """MariaDB blocks a host whose connections keep ending before the login."""
+    nginx.sh(f"echo '{PROXY}' >/srv/proxy.conf; echo '{WITH_PROXY}' >/srv/nginx.conf")
+    assert (nginx.act("start"), nginx.act("monitor")) == (OK, OK)
+    assert nginx.sh("cat /srv/connections") == ""
+    nginx.sh(f"pkill -STOP {WORKERS}; bash -c ': </dev/tcp/127.0.0.1/8081'")
+    assert nginx.act("monitor") == NOT_RUNNING
