@@ -12,6 +12,7 @@
  *      of deferred writes. lost_regions_defer_writes()
  *   3. Before it makes the deferred writes, a monitor checks that the remaining regions answer and
  *      route to this node. If they do not, another node may be active, and nothing is written.
+ *      A route that IAM has denied the start does not count while it is unchanged.
  *      lost_regions_write_deferred()
  *   4. The deferred write of a single route is dropped if somebody has changed the route since the
  *      write was deferred. is_owed()
@@ -23,6 +24,7 @@
 #include "lost_regions.h"
 
 #include "base/log.h"
+#include "ocf/actions.h"
 #include "ocf/link.h"
 #include "plan.h"
 
@@ -282,6 +284,7 @@ void
 lost_regions_write_deferred(struct ocf_ctx *ctx, struct ocf_probe *p)
 {
     struct takeover *t = ctx->params;
+    OCF_BUF struct buf left = BUF_INIT(CACHE_ENTRY_MAX);
     struct err e = {};
     uint64_t ago_ms = 0;
 
@@ -289,8 +292,9 @@ lost_regions_write_deferred(struct ocf_ctx *ctx, struct ocf_probe *p)
         deferred_drop(ctx);
         return;
     }
+    (void)ocf_entry_get(ctx, OCF_LEFT_KEY, &left);
     if (p->state == OCF_UNKNOWN || deferred_is_empty(&t->deferred) ||
-        !plan_is_own_region_right(ctx)) {
+        !plan_is_own_region_right(ctx, &left)) {
         return;
     }
     if (are_other_regions_right(ctx, t)) {

@@ -524,12 +524,13 @@ plan_count(const struct ocf_ctx *ctx, const struct tgw_region *r)
 }
 
 bool
-plan_is_own_region_right(const struct ocf_ctx *ctx)
+plan_is_own_region_right(const struct ocf_ctx *ctx, const struct buf *excused)
 {
     for (size_t i = 0; i < ctx->links.n; i++) {
         const struct link *l = &ctx->links.items[i];
 
-        if (l->fit != LINK_RIGHT && !l->deferrable && !l->is_left && !(l->manual && l->indirect)) {
+        if (l->fit != LINK_RIGHT && !l->deferrable && !l->is_left && !(l->manual && l->indirect) &&
+            !link_is_listed(excused, l)) {
             return false;
         }
     }

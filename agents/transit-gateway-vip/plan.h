@@ -48,8 +48,9 @@ struct plan_count plan_count(const struct ocf_ctx *ctx, const struct tgw_region 
  * \brief Return true if all routes in this node's region lead to this node
  *
  * Problems that only the user can solve are ignored, unless they are in this node's VPC.
+ * So are the links in \p excused, a list for link_is_listed() that may be nullptr.
  */
-bool plan_is_own_region_right(const struct ocf_ctx *ctx);
+bool plan_is_own_region_right(const struct ocf_ctx *ctx, const struct buf *excused);
 
 /*!
  * \brief Return the problem that is stored in the link \p l as an error with advice

@@ -80,7 +80,7 @@ takeover_probe(struct ocf_ctx *ctx, struct ocf_probe *p)
     }
     if (ctx->operation == OCF_OP_MONITOR) {
         lost_regions_report(ctx, t, p);
-    } else if (ctx->operation != OCF_OP_PROBE && plan_is_own_region_right(ctx)) {
+    } else if (ctx->operation != OCF_OP_PROBE && plan_is_own_region_right(ctx, nullptr)) {
         p->state = OCF_ACTIVE;
         if (!t->all_written && t->n_regions > 1) {
             (void)err_set(&p->why, ERR_NOT_FOUND, "%s: routes not read yet", t->regions[1].name);

@@ -583,6 +583,27 @@ def test_denied_table_of_the_own_region_is_left_to_the_monitor(vip: Runner, clou
     assert cloud.targets() == cloud.wanted("n2")
 
 
+@pytest.mark.parametrize("is_changed", [False, True])
+def test_denied_table_of_the_own_region_holds_up_no_other_region(
+    vip: Runner, cloud: Transit, is_changed: bool
+) -> None:
+    """A route that somebody has changed since the start may be the sign of a takeover."""
+    table = f"{OSAKA}/main/private-a"
+    cloud.lab.fault(
+        "ec2", "denied", action="ReplaceRoute", node="n2", match={"RouteTableId": cloud.id(table)}
+    )
+    outage = cloud.lab.fault("ec2", "denied", region=SINGAPORE, node="n2")
+    assert vip.start("n2").code == OK
+    if is_changed:
+        cloud.set_target(table, cloud.create_unattached_eni(OSAKA))
+    before = cloud.targets()
+    cloud.lab.clear_faults(outage)
+    assert vip.monitor("n2").code == DEGRADED
+    assert cloud.targets() == (
+        before if is_changed else cloud.wanted("n2") | {table: before[table]}
+    )
+
+
 def test_reads_of_another_region_are_denied(vip: Runner, cloud: Transit) -> None:
     cloud.lab.fault("ec2", "denied", region=SINGAPORE)
     started = vip.start("n2")
