@@ -193,13 +193,55 @@ find(struct ocf_ctx *ctx, struct rivals *all, rival_test *test, const void *arg)
     return nullptr;
 }
 
-static bool
-has_rules(const struct xml_node *resource)
+/* Count the parameters with rules in which two resources differ on a node. */
+static size_t
+count_differences(const struct rival *r, const struct xml_node *own, const char *node)
 {
-    return xml_select(resource, "ancestor-or-self::*/instance_attributes/rule") != nullptr;
+    const struct xml_node *const both[] = {own, r->resource};
+    size_t n = 0;
+
+    for (size_t k = 0; k < ARRAY_LEN(both); k++) {
+        OCF_FREE const struct xml_node **pairs = rules_ruled_parameters(both[k]);
+
+        for (size_t i = 0; pairs[i] != nullptr; i++) {
+            const char *name = cib_attribute(pairs[i], "name");
+            const char *a = rules_parameter(r->cib, own, node, name);
+            const char *b = rules_parameter(r->cib, r->resource, node, name);
+
+            n += a != nullptr && b != nullptr && strcmp(a, b) != 0;
+        }
+    }
+    return n;
 }
 
-/* The rival belongs to the same service, and no rule gives either other parameters elsewhere. */
+/*
+ * Whether the scheduler can use a node on which rules keep the two resources further apart than
+ * here. Each such move increases the difference, so the service cannot go back and forth.
+ */
+static bool
+may_fit_elsewhere(const struct ocf_ctx *ctx, const struct rival *r, const struct xml_node *own)
+{
+    const size_t n_here = count_differences(r, own, r->node_name);
+    OCF_CIB struct cib copy = {};
+    OCF_SIMULATION struct simulation plan = {};
+    bool has_any = false;
+    struct err e = {};
+
+    cib_copy(r->cib, &copy);
+    for (const struct xml_node *n = xml_first(r->cib->nodes); n != nullptr; n = xml_next(n)) {
+        const char *node = cib_attribute(n, "uname");
+
+        if (count_differences(r, own, node) > n_here) {
+            has_any = true;
+        } else {
+            simulation_ban(&copy, ctx->instance, node);
+        }
+    }
+    return has_any && (simulation_run(&copy, cib_deadline(ctx->deadline), &plan, &e) < 0 ||
+                       simulation_instance(plan.after, ctx->instance, false, nullptr) != nullptr);
+}
+
+/* The rival belongs to the same service, and the two fit together on no other node either. */
 static bool
 is_everywhere(const struct ocf_ctx *ctx, const struct rival *r)
 {
@@ -208,12 +250,13 @@ is_everywhere(const struct ocf_ctx *ctx, const struct rival *r)
     OCF_FINDINGS struct findings ignored = {};
     const struct service *service = nullptr;
 
-    if (own == nullptr || !r->is_here || has_rules(own) || has_rules(r->resource)) {
+    if (own == nullptr || !r->is_here) {
         return false;
     }
     services_find(r->cib, &all, &ignored);
     service = services_containing(r->cib, &all, r->id);
-    return service != nullptr && service == services_containing(r->cib, &all, ctx->instance);
+    return service != nullptr && service == services_containing(r->cib, &all, ctx->instance) &&
+           !may_fit_elsewhere(ctx, r, own);
 }
 
 bool

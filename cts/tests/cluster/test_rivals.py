@@ -169,6 +169,37 @@ def test_refused_start_does_not_move_the_running_resource(
     assert (len(failures(lab)), started_on(lab, "first")) == (1, node)
 
 
+@pytest.mark.parametrize("fits_on", [None, "n3"])
+def test_rules_move_the_running_resource_only_to_a_node_where_both_fit(
+    lab: Lab, cloud: Ec2, fits_on: str | None
+) -> None:
+    other, address = ("fitting", "52.9.0.71") if fits_on else ("colliding", "52.9.0.70")
+    cloud.allocate(address)
+    cloud.assign(cloud.eni("n3"), SECONDARY)
+    own = {name: node.enis[0].ip for name, node in lab.topology.nodes.items()}
+
+    def primitive(name: str, public_ip: str, private_ips: dict[str, str]) -> str:
+        sets = "".join(
+            f"""<instance_attributes id="{name}-{node}"><rule id="{name}-{node}-r" score="0">
+            <expression id="{name}-{node}-e" attribute="#uname" operation="eq" value="{node}"/></rule>
+            <nvpair id="{name}-{node}-ip" name="private_ip" value="{ip}"/></instance_attributes>"""
+            for node, ip in private_ips.items()
+        )
+        return f"""<group id="both"><primitive id="{name}" class="ocf" provider="aws" type="elastic-ip">
+            {sets}<instance_attributes id="{name}-all">
+            <nvpair id="{name}-public" name="public_ip" value="{public_ip}"/></instance_attributes>
+            </primitive></group>"""
+
+    add = ("cibadmin", "--modify", "--allow-create", "--scope=resources", "--xml-text")
+    lab.exec("n1", *add, primitive("first", PUBLIC_IP, own))
+    lab.exec("n1", "pcs", "constraint", "location", "both", "prefers", "n1=20", "n3=10")
+    idle(lab)
+    lab.exec("n1", *add, primitive(other, address, own | ({fits_on: SECONDARY} if fits_on else {})))
+    idle(lab)
+    assert (started_on(lab, "first"), started_on(lab, other)) == (fits_on or "n1", fits_on)
+    assert len(failures(lab)) <= 1
+
+
 @pytest.mark.parametrize("why", ["leaves", "unknown"])
 def test_start_waits_for_no_resource_that_leaves_or_is_unknown(
     lab: Lab, cloud: Ec2, why: str
