@@ -68,6 +68,25 @@ may_be_hidden(const struct facts *f, const struct cluster_node *node)
            strcmp(node->vpc_id, f->own->vpc_id) != 0;
 }
 
+/*
+ * Whether this node has been in one cluster with the recorded instance of another. A node that has
+ * left may be fenced by now, but it cannot undo what was found out while it was a member.
+ */
+static bool
+has_met(const struct facts *f, const struct cluster_node *n, const struct ec2_listed_instance *i)
+{
+    bool has_left = n->has_left && f->known == nullptr;
+
+    if (n == f->own || n->instance[0] == '\0' || (!n->is_member && !has_left)) {
+        return false;
+    }
+    if (i == nullptr) {
+        return may_be_hidden(f, n);
+    }
+    return !is_outside(f, n, i) &&
+           (i->state == EC2_INSTANCE_RUNNING || (has_left && i->state != EC2_INSTANCE_TERMINATED));
+}
+
 /* Return a node whose recorded instance shows that this cluster is a copy, or NULL. */
 static const struct cluster_node *
 find_original(const struct facts *f)
@@ -83,8 +102,7 @@ find_original(const struct facts *f)
 
         if ((is_running || may_return) && is_outside(f, n, i)) {
             ret = ret == nullptr ? n : ret;
-        } else if (n != f->own && n->is_member && n->instance[0] != '\0' &&
-                   (i == nullptr ? may_be_hidden(f, n) : is_running)) {
+        } else if (has_met(f, n, i)) {
             return nullptr;
         }
     }

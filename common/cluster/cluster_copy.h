@@ -8,7 +8,8 @@
  * A cluster that was restored from a backup has the configuration of its original, and with it the
  * addresses and the recorded instances. It is a copy if both of these hold:
  *
- *   - No member runs on its recorded instance.
+ *   - No member runs on its recorded instance, and no node that has left the cluster did so. A
+ *     replaced node, whose record is old, thus stays the original when its peer fails.
  *   - EC2 shows a recorded instance running outside of this cluster.
  *
  * The predecessor of this node is outside, unless this node has the recorded address in the

@@ -114,12 +114,13 @@ id_of_address(const struct buf *cmap, const struct cluster_node *node)
     return ntohl(id) & (clears_bit ? INT32_MAX : UINT32_MAX);
 }
 
+/* Corosync has no status for a node that has never joined. */
 static bool
-has_joined(const struct buf *cmap, uint64_t id)
+has_status(const struct buf *cmap, uint64_t id, const char *wanted)
 {
     char status[CLUSTER_NODE_NAME_MAX];
 
-    return strcmp(member_value(cmap, id, "status", status), "joined") == 0;
+    return strcmp(member_value(cmap, id, "status", status), wanted) == 0;
 }
 
 bool
@@ -130,7 +131,7 @@ cluster_node_is_still_member(const struct cluster_node *node, struct deadline d)
     struct err e = {};
 
     buf_adds(&cmap, "\n");
-    return cib_ask(argv, d, &cmap, &e) == 0 && has_joined(&cmap, node->corosync_id);
+    return cib_ask(argv, d, &cmap, &e) == 0 && has_status(&cmap, node->corosync_id, "joined");
 }
 
 /*
@@ -158,7 +159,8 @@ read_members(struct deadline d, struct cluster_nodes *ret, struct err *e)
         (void)cmap_value(&cmap, "nodelist.node", i, "name", new.name);
         find_addresses(&cmap, i, d, &new);
         new.corosync_id = has_id ? new.corosync_id : id_of_address(&cmap, &new);
-        new.is_member = has_joined(&cmap, new.corosync_id);
+        new.is_member = has_status(&cmap, new.corosync_id, "joined");
+        new.has_left = has_status(&cmap, new.corosync_id, "left");
         ARRAY_PUSH(&ret->items, &ret->n, &new);
     }
     return 0;

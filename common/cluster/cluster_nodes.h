@@ -34,6 +34,7 @@ struct cluster_node {
     struct addr recorded_address;     /* the family is 0 if no address is recorded */
     uint64_t corosync_id;             /* 0 if unknown */
     bool is_member;                   /* of Corosync */
+    bool has_left;                    /* it was a member since Corosync has started here */
     char region[ENDPOINT_REGION_MAX]; /* of the recorded instance, or "" */
 };
 

@@ -48,10 +48,13 @@ look_for_original(struct operation *op, bool *ret_is_copy)
             op,
             "this cluster could take the addresses of a running original: %s. In a "
             "drill, do nothing. Otherwise stop the instances of the original, or add "
-            "--force if it can serve no client",
+            "--force if it can serve no client. If this node has only replaced that instance, "
+            "terminate the instance instead, and run: crm_resource --cleanup",
             "稼働中のコピー元からアドレスを奪うおそれがあります: %s。"
             "訓練であれば対処は不要です。訓練でなければコピー元のインスタンスを停止するか、"
-            "コピー元がサービスを提供できないことを確認して --force を指定してください",
+            "コピー元がサービスを提供できないことを確認して --force を指定してください。"
+            "このノードがそのインスタンスを置き換えただけの場合は、インスタンスを終了してから"
+            "次を実行してください: crm_resource --cleanup",
             e.text);
     }
     return STATUS_OK;

@@ -16,6 +16,8 @@
 #define PAIR(name, value) "<nvpair id='x' name='" name "' value='" value "'/>"
 #define RECORD(id, place) PAIR("ec2-instance", id) PAIR("ec2-vpc", place)
 #define WERE_IN(vpc)      .of_n1 = RECORD(I1, vpc " " A1), .of_n2 = RECORD(I2, vpc " " A2)
+#define WAS_READDRESSED                                                                            \
+    .of_n1 = RECORD(I1, FAKE_VPC " 10.0.2.77"), .of_n2 = RECORD(I2, FAKE_VPC " " A2)
 #define HAD_OTHER_ADDRESSES                                                                        \
     .of_n1 = RECORD(I1, FAKE_VPC " 10.0.2.77"), .of_n2 = RECORD(I2, FAKE_VPC " 10.0.4.77")
 
@@ -39,7 +41,8 @@ struct copy_case {
     const char *name;
     const char *of_n1; /* the attributes of the nodes */
     const char *of_n2;
-    bool is_alone;        /* n2 is no member */
+    bool is_alone;        /* n2 has never been a member */
+    bool has_left;        /* n2 was a member */
     struct fake_rule ec2; /* not set if EC2 must not be asked */
     const char *original; /* the instance that the refusal names; NULL if the start goes on */
 };
@@ -54,8 +57,8 @@ set_cluster(const struct copy_case *c)
                    "'nodelist.node.0.ring0_addr (str) = " A1 "' 'nodelist.node.1.nodeid (u32) = 2' "
                    "'nodelist.node.1.ring0_addr (str) = " A2 "' "
                    "'runtime.members.1.status (str) = joined' "
-                   "'runtime.members.2.status (str) = %s'",
-                   c->is_alone ? "left" : "joined");
+                   "'runtime.members.%d.status (str) = %s'",
+                   c->is_alone ? 3 : 2, c->has_left ? "left" : "joined");
     fake_program("corosync-cmapctl", script);
     (void)snprintf(script, sizeof(script),
                    "echo \"<nodes><node id='1' uname='n1'><instance_attributes>%s"
@@ -125,6 +128,15 @@ copy_is_refused(void **)
         {"one node in the same VPC, with the address of the original's n2",
          RECORD(I1, FAKE_VPC " 10.0.2.77"), RECORD(I2, FAKE_VPC " " A2), .is_alone = true,
          SHOWS(RUNS(I1, FAKE_VPC, "10.0.2.77") RUNS(I2, FAKE_VPC, A2)), .original = I1},
+        {"the same VPC with new addresses, after its own n2 has left", HAD_OTHER_ADDRESSES,
+         .has_left = true,
+         SHOWS(RUNS(I1, FAKE_VPC, "10.0.2.77") INSTANCE(I2, "stopped", FAKE_VPC, "10.0.4.77")),
+         .original = I1},
+        {"the same addresses, after its own n2 has left", WERE_IN(OTHER_VPC), .has_left = true,
+         SHOWS(RUNS(I1, OTHER_VPC, A1) INSTANCE(I2, "stopped", OTHER_VPC, A2)), .original = I1},
+        {"one node that has never met the stopped n2", WAS_READDRESSED, .is_alone = true,
+         SHOWS(RUNS(I1, FAKE_VPC, "10.0.2.77") INSTANCE(I2, "stopped", FAKE_VPC, A2)),
+         .original = I1},
         {"a cluster of two regions", RECORD(I1, OTHER_VPC " " A1), RECORD(I2, THIRD_VPC " " A2),
          SHOWS(RUNS(I1, OTHER_VPC, A1)), .original = I1},
         {"a tunnel", RECORD(I1, OTHER_VPC), RECORD(I2, OTHER_VPC),
@@ -149,6 +161,13 @@ original_and_its_successors_go_on(void **)
          RECORD(I2, OTHER_VPC " " A2), SHOWS(RUNS(I1, FAKE_VPC, "10.0.2.77"))},
         {"the same, in a tunnel", RECORD(I1, FAKE_VPC), RECORD(I2, FAKE_VPC),
          SHOWS(RUNS(I1, FAKE_VPC, "10.9.0.1") RUNS(I2, FAKE_VPC, "10.9.0.2"))},
+        {"a new address, and the peer was fenced", WAS_READDRESSED, .has_left = true,
+         SHOWS(RUNS(I1, FAKE_VPC, "10.0.2.77") INSTANCE(I2, "stopped", FAKE_VPC, A2))},
+        {"a new address, and the peer hangs", WAS_READDRESSED, .has_left = true,
+         SHOWS(RUNS(I1, FAKE_VPC, "10.0.2.77") RUNS(I2, FAKE_VPC, A2))},
+        {"a tunnel, and the peer was fenced", RECORD(I1, FAKE_VPC), RECORD(I2, FAKE_VPC),
+         .has_left = true,
+         SHOWS(RUNS(I1, FAKE_VPC, "10.9.0.1") INSTANCE(I2, "stopped", FAKE_VPC, "10.9.0.2"))},
         {"a node that has moved to a peered VPC", RECORD(I1, OTHER_VPC " 10.0.2.77"),
          RECORD(I2, OTHER_VPC " " A2),
          SHOWS(RUNS(I1, OTHER_VPC, "10.0.2.77") RUNS(I2, OTHER_VPC, A2))},
