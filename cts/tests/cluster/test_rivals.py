@@ -192,7 +192,7 @@ def test_rules_move_the_running_resource_only_to_a_node_where_both_fit(
 
     add = ("cibadmin", "--modify", "--allow-create", "--scope=resources", "--xml-text")
     lab.exec("n1", *add, primitive("first", PUBLIC_IP, own))
-    lab.exec("n1", "pcs", "constraint", "location", "both", "prefers", "n1=20", "n3=10")
+    lab.exec("n1", "pcs", "constraint", "location", "both", "prefers", "n1=1000", "n3=10")
     idle(lab)
     lab.exec("n1", *add, primitive(other, address, own | ({fits_on: SECONDARY} if fits_on else {})))
     idle(lab)
