@@ -132,6 +132,19 @@ def test_failure_is_japanese_unless_its_agent_gave_a_reason(
 
 
 @pytest.mark.parametrize(
+    ("phrase", "expected"), [('phrase="timed-out"', "タイムアウト"), ("", "timed out")]
+)
+def test_cause_of_an_event_is_translated_by_its_phrase(phrase: str, expected: str) -> None:
+    history = (
+        '<history><event id="a" kind="restart" service="web" from="n1" to="n1">'
+        f'<cause id="action-failed" detail="timed out" {phrase}/></event></history>'
+    )
+    report = f"\n{history}\n{ET.tostring(snapshot('healthy'), encoding='unicode')}\n"
+    answer = json.loads(status(report, "--json", LANG=JAPANESE).stdout)
+    assert answer["last_event"]["cause"]["text"].endswith(f": {expected}")
+
+
+@pytest.mark.parametrize(
     ("language", "words", "expected"),
     [
         ("ja", ["one", "two", "--ja", "一", "二"], "一 二"),
