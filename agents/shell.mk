@@ -51,7 +51,7 @@ $(B)/joined/%: $(HOOKS)/% $(call postgresql_parts,state say base)
 	@mkdir -p $(@D)
 	$(INSERT_PARTS)
 
-$(B)/joined/mirror: agents/drbd/facts.sh agents/drbd/clock.sh $(call postgresql_parts,say dialogue commands/confine)
+$(B)/joined/mirror: agents/drbd/facts.sh agents/drbd/clock.sh $(call postgresql_parts,say dialogue)
 $(B)/joined/%: agents/drbd/% agents/drbd/restore.sh $(call postgresql_parts,facts/volumes)
 	@mkdir -p $(@D)
 	$(INSERT_PARTS)

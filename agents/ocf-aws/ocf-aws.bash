@@ -34,7 +34,8 @@ _ocf_aws() {
         return 0
     fi
     # Bash splits --from=FILE into three words.
-    if [[ $previous == --from || ($previous == = && ${COMP_WORDS[COMP_CWORD - 2]} == --from) ]]; then
+    [[ $previous != = ]] || previous=${COMP_WORDS[COMP_CWORD - 2]}
+    if [[ $previous == --from || $previous == --secret ]]; then
         compopt -o default 2>/dev/null
         return 0
     fi

@@ -6,7 +6,7 @@ import os
 import re
 import subprocess
 import xml.etree.ElementTree as ET
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
@@ -56,19 +56,24 @@ def copy(lab: Lab, source: Path, node: str, target: str) -> None:
         subprocess.run(lab.command(node, "sh", "-c", 'cat >"$0"', target), stdin=file, check=True)
 
 
-def _stretched(xml: str) -> str:
+def _stretched(xml: str, spared: Collection[str] = ()) -> str:
     """Lengthen the times of the agents. Their monitors start programs, and would take all of a
     machine's processor.
     """
+
+    def renamed(count: re.Match[str]) -> str:
+        factor = 1 if count[1] in spared else STRETCH
+        return f"fail-count-{count[1]}#monitor_{factor * int(count[2])}"
+
     cib = ET.fromstring(xml)
     for primitive in cib.iterfind(".//primitive[@class='ocf']"):
         # `ocf-aws check` waits for the next monitor of this agent, but only for a fixed time.
         is_awaited = primitive.get("type") == "instance-health"
-        for op in primitive.iter("op"):
+        for op in () if primitive.get("id") in spared else primitive.iter("op"):
             for name in ("timeout",) if is_awaited else ("interval", "timeout"):
                 op.set(name, f"{STRETCH * int(op.attrib[name].removesuffix('s'))}s")
     text = ET.tostring(cib, encoding="unicode")
-    return re.sub(r"#monitor_(\d+)", lambda found: f"#monitor_{STRETCH * int(found[1])}", text)
+    return re.sub(r"fail-count-([^#]+)#monitor_(\d+)", renamed, text)
 
 
 def stretch_operations(lab: Lab, file: str) -> None:
@@ -78,10 +83,10 @@ def stretch_operations(lab: Lab, file: str) -> None:
     lab.exec("n1", "sh", "-c", 'printf %s "$1" >"$0"', f"{_OWN_DIRECTORY}/{file}", text)
 
 
-def stretch_cluster(lab: Lab, node: str) -> None:
-    """Lengthen the times of the agents in a running cluster."""
+def stretch_cluster(lab: Lab, node: str, spared: Collection[str] = ()) -> None:
+    """Lengthen the times of the agents in a running cluster, except those of some resources."""
     scope = ["--scope", "configuration"]
-    text = _stretched(lab.exec(node, "cibadmin", "--query", *scope).stdout)
+    text = _stretched(lab.exec(node, "cibadmin", "--query", *scope).stdout, spared)
     lab.exec(node, "cibadmin", "--modify", *scope, "--xml-text", text)
 
 

@@ -61,6 +61,12 @@ n1# mkfs.ext4 /dev/drbd0
 n1# mount /dev/drbd0 /srv/db
 """,
 )
+# Version 0.2.0 has a template only for DRBD 9, and the machines have DRBD 8.4.
+_ADD_FILE_FOR_8_4 = """\
+[ -e drbd-8.4.conf ] || sed -e '/node-id/d; /^ *fencing /d; s/peer.9.sh/peer.sh/' \\
+    -e '/meta-disk/a disk { fencing resource-and-stonith; c-min-rate 20M; c-fill-target 1M; }' \\
+    drbd.conf >drbd-8.4.conf
+"""
 _DISABLE_POSTGRESQL = "systemctl disable --now postgresql\n"
 _CREATE_DATABASE = """\
 n1# data=/srv/db/postgresql
@@ -96,6 +102,7 @@ def _disk(lab_name: str, disk: str, **options: Any) -> Iterator[Lab]:
         # The first CIB of the lab has an older schema than that of a new cluster.
         lab.exec("n1", "cibadmin", "--upgrade", "--force")
         machines.keep_the_address(lab)
+        run(lab, _ADD_FILE_FOR_8_4)
         for block in _CREATE_DISK:
             run(lab, re.sub(r"\bdb\b", disk, block))
         yield lab

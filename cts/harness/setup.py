@@ -169,17 +169,20 @@ class Operator:
             self.run(node, "sh", f"{name}/node.sh")
         first = self.nodes[0]
 
-        def is_loaded() -> bool:
-            query = ["cibadmin", "--query", "--xpath", "//primitive"]
-            return self.lab.exec(first, *query, check=False).returncode == 0
+        def primitives() -> set[str]:
+            query = ["cibadmin", "--query", "--scope", "resources"]
+            text = self.lab.exec(first, *query, check=False).stdout
+            return set(re.findall(r'<primitive [^>]*\bid="([^"]+)"', text))
 
-        must_stretch = self.lab.topology.has_machines and not is_loaded()
+        must_stretch = self.lab.topology.has_machines
+        known = primitives() if must_stretch else set()
         with ThreadPoolExecutor() as pool:
             script = pool.submit(self.run, first, "sh", f"{name}/cluster.sh", form)
             # The first monitors run while the script still waits for the last start.
             if must_stretch:
-                until(lambda: script.done() or is_loaded(), SCRIPT_S, "the configuration", 5)
-                machines.stretch_cluster(self.lab, first)
+                until(lambda: script.done() or primitives() - known, SCRIPT_S, "the resources", 5)
+                if primitives() - known:
+                    machines.stretch_cluster(self.lab, first, known)
             return script.result()
 
     def protect(self, name: str, form: str, *options: str) -> None:

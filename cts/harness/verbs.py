@@ -112,5 +112,5 @@ def writing(lab: Lab, command: str) -> Iterator[None]:
 
 def agreed(command: str) -> str:
     """Add --yes to a command that would ask."""
-    asks = re.match("ocf-aws (discard|resume|take-over|repair) ", command)
+    asks = re.match("ocf-aws (discard|resume|take-over|repair|upgrade)\\b", command)
     return f"{command} --yes" if asks else command

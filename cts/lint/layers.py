@@ -34,7 +34,7 @@ ROOMS = {
     "notify": ("status",),
     "setup": ("cli",),
     "data": ("operate", "setup"),
-    "upgrade": ("operate",),
+    "upgrade": ("data",),
 }
 
 # The folders of cts/ that each folder may import; tools/ and tests/ may import all.

@@ -21,6 +21,7 @@
     X(place)                                                                                       \
     X(instances)                                                                                   \
     X(repair)                                                                                      \
+    X(upgrade)                                                                                     \
     X(adopt)                                                                                       \
     X(notify)                                                                                      \
     X(notify_job)                                                                                  \

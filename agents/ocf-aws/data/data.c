@@ -130,16 +130,11 @@ static enum status
 work(struct operation *op)
 {
     const char *force = op->call->option[OPTION_FORCE] == nullptr ? nullptr : "--force";
-    const char *secret = op->call->option[OPTION_SECRET];
     struct data data = {.service = op->call->argument};
 
     STEP(find_data(op, &data));
     bool links_socket = is_verb(op, "repair") && data.port != nullptr;
 
-    if (secret != nullptr && data.disk == nullptr) {
-        return GIVE_UP(op, "--secret is for a replicated disk, and %s has none",
-                       "--secret はミラーディスク用ですが、%s にはありません", data.service);
-    }
     STEP(is_verb(op, "release") && force == nullptr ? require_aws(op, &data) : STATUS_OK);
     if (data.is_database) {
         return RUN(op, &data, "postgresql", op->verb, force);
@@ -149,16 +144,23 @@ work(struct operation *op)
                        "%s には、ocf-aws が複製するデータベースやディスクがありません",
                        data.service);
     }
-    if (secret != nullptr) {
-        STEP(RUN(op, &data, "drbd-secret", data.disk, secret));
-        op->has_changed = true;
-        TELL(op, "this node has the secret", "このノードにシークレットを設定しました");
-    }
     if (links_socket) {
         STEP(RUN(op, &data, "postgresql", "reserve-socket", data.port));
         TELL(op, "the socket of the database is protected", "データベースのソケットを保護しました");
     }
-    return data.disk == nullptr ? STATUS_OK : RUN(op, &data, "mirror", data.disk, op->verb, force);
+    if (is_verb(op, "repair")) {
+        const char *advice = TEXT(op, "to convert the settings of a disk, run: ocf-aws upgrade",
+                                  "ディスクの設定を変換するには: ocf-aws upgrade");
+
+        if (!links_socket) {
+            return operation_give_up(op, advice);
+        }
+        if (data.disk != nullptr) {
+            operation_tell(op, advice);
+        }
+        return STATUS_OK;
+    }
+    return RUN(op, &data, "mirror", data.disk, op->verb, force);
 }
 
 #define DATA_COMMAND(id, verb, taken, english, japanese)                                           \
@@ -185,6 +187,6 @@ DATA_COMMAND(release, "release", TAKES(FORCE),
              "もう一方のリージョンに引き継ぐため、サービスを停止する");
 DATA_COMMAND(take_over, "take-over", TAKES(FORCE) | TAKES(YES), "make this region the active one",
              "このリージョンを稼働側にする");
-DATA_COMMAND(repair, "repair", TAKES(YES) | TAKES(SECRET),
-             "update the settings of the replication, after an upgrade or a restore",
-             "アップグレードやリストアの後に、レプリケーションの設定を修復する");
+DATA_COMMAND(repair, "repair", TAKES(YES),
+             "update the settings of PostgreSQL, after an upgrade or a restore",
+             "アップグレードやリストアの後に、PostgreSQL の設定を修復する");

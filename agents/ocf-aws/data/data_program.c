@@ -141,27 +141,6 @@ run_once(struct operation *op, const char *const argv[], const char *const envir
 /* --- what a program needs --- */
 
 static enum status
-ask_consent(struct operation *op)
-{
-    char answer[256] = "";
-
-    if (op->call->option[OPTION_YES] != nullptr) {
-        return STATUS_OK;
-    }
-    if (!isatty(STDIN_FILENO)) {
-        return GIVE_UP(op, "there is no terminal to ask on; to agree, add --yes",
-                       "端末がないため確認できません。同意する場合は --yes を付けてください");
-    }
-    (void)fputs(terminal_say(op->t, "Type yes to go on: ", "続行するには yes と入力してください: "),
-                stderr);
-    if (deadline_poll(op->deadline, STDIN_FILENO, POLLIN) < 0 ||
-        read(STDIN_FILENO, answer, sizeof(answer) - 1) < 0 || strcmp(answer, "yes\n") != 0) {
-        return GIVE_UP(op, "the answer was not yes", "yes が入力されなかったため、中止しました");
-    }
-    return STATUS_OK;
-}
-
-static enum status
 provide(struct operation *op, const char *service, const char *need)
 {
     const struct lease_constraint ban = {
@@ -169,7 +148,7 @@ provide(struct operation *op, const char *service, const char *need)
     struct err e = {};
 
     if (text_begins_with(need, "consent")) {
-        return ask_consent(op);
+        return operation_ask_consent(op);
     }
     if (strcmp(need, "turn") == 0) {
         STEP(operation_look(op));

@@ -9,7 +9,9 @@
 #include "verdict/judge.h"
 #include "verdict/request.h"
 
+#include <poll.h>
 #include <signal.h>
+#include <stdio.h>
 #include <sys/param.h>
 #include <sys/signalfd.h>
 
@@ -142,6 +144,27 @@ operation_explain(struct operation *op, const struct service *s, const char *id)
     findings_done(&part.findings);
 }
 
+enum status
+operation_ask_consent(struct operation *op)
+{
+    char answer[256] = "";
+
+    if (op->call->option[OPTION_YES] != nullptr) {
+        return STATUS_OK;
+    }
+    if (!isatty(STDIN_FILENO)) {
+        return GIVE_UP(op, "there is no terminal to ask on; to agree, add --yes",
+                       "端末がないため確認できません。同意する場合は --yes を付けてください");
+    }
+    (void)fputs(terminal_say(op->t, "Type yes to go on: ", "続行するには yes と入力してください: "),
+                stderr);
+    if (deadline_poll(op->deadline, STDIN_FILENO, POLLIN) < 0 ||
+        read(STDIN_FILENO, answer, sizeof(answer) - 1) < 0 || strcmp(answer, "yes\n") != 0) {
+        return GIVE_UP(op, "the answer was not yes", "yes が入力されなかったため、中止しました");
+    }
+    return STATUS_OK;
+}
+
 /* --- looking and waiting --- */
 
 struct deadline
@@ -252,7 +275,7 @@ require_control(struct operation *op)
 {
     const struct finding *f = operation_finding(op, "no-quorum");
 
-    f = f == nullptr ? operation_finding(op, "maintenance-mode") : f;
+    f = f == nullptr && !op->works_in_maintenance ? operation_finding(op, "maintenance-mode") : f;
     if (f != nullptr) {
         operation_explain(op, nullptr, f->kind->id);
         return GIVE_UP(op, "the cluster would not act now",

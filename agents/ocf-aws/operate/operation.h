@@ -22,7 +22,8 @@ struct operation {
     struct lease lease;
     char own[NODE_ATTRIBUTE_MAX]; /* this node, from the first look on */
     bool is_dry_run;
-    bool has_changed; /* from then on, a failure is no refusal */
+    bool works_in_maintenance; /* it gets its turn in maintenance mode too */
+    bool has_changed;          /* from then on, a failure is no refusal */
     const char *awaited;
     uint64_t n_pauses; /* for what is awaited */
     /* Each look replaces these, with all pointers into them. */
@@ -61,6 +62,9 @@ const char *operation_error(const struct operation *op, const struct err *e);
 
 /*! \brief Give up if \p rc is negative. */
 enum status operation_expect(struct operation *op, int rc, const struct err *e);
+
+/*! \brief Give up unless the operator agrees to what was printed, or has given --yes. */
+enum status operation_ask_consent(struct operation *op);
 
 /*! \brief A deadline that only a signal ends early; --timeout limits the waiting, not the work. */
 struct deadline operation_limit(const struct operation *op, uint64_t ms);

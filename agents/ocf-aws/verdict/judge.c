@@ -6,11 +6,10 @@
 #include "check/senders.h"
 #include "cluster/resources.h"
 #include "findings/finding_text.h"
+#include "verdict/outdated.h"
 #include "verdict/rules.h"
 
 #include <sys/param.h>
-
-#define IGNORE_ATTRIBUTE "aws-ignore-findings"
 
 constexpr int MOVE_END_S = 20;
 
@@ -67,18 +66,8 @@ judge_clients(const struct overview *o, struct service *s)
 static bool
 is_ignored(const struct overview *o, const struct finding *f, const void *)
 {
-    const char *list =
-        resource_meta(o->cib, resource_find(o->cib, finding_get(f, "resource")), IGNORE_ATTRIBUTE);
-    OCF_FREE char *copy = must_have(strdup(list == nullptr ? "" : list));
-    char *rest =
-        f->kind->severity == SEVERITY_OK || f->kind->severity == SEVERITY_ERROR ? nullptr : copy;
-
-    for (const char *id = nullptr; (id = strsep(&rest, " ,")) != nullptr;) {
-        if (finding_is(f, id)) {
-            return true;
-        }
-    }
-    return false;
+    return f->kind->severity != SEVERITY_OK && f->kind->severity != SEVERITY_ERROR &&
+           overview_is_ignored(o, resource_find(o->cib, finding_get(f, "resource")), f->kind->id);
 }
 
 /* Such a finding may be wrong, so it must not decide a takeover once the operator has said so. */
@@ -155,6 +144,7 @@ overview_make(const struct snapshot *s, struct deadline d, struct overview *ret)
     ret->n_ignored += overview_drop(ret, is_ignored_presumption, nullptr);
     takeover_check(ret);
     differences_check(ret);
+    outdated_check(ret);
     senders_check(ret->cib, &ret->findings);
     for (size_t i = 0; i < ret->services.n; i++) {
         recovery_check(ret, &ret->services.items[i]);

@@ -3,6 +3,7 @@
 #include "verdict/overview.h"
 
 #include "base/array.h"
+#include "cluster/resources.h"
 
 size_t
 overview_drop(struct overview *o,
@@ -71,4 +72,19 @@ overview_done(struct overview *o)
     services_done(&o->services);
     findings_done(&o->findings);
     simulation_done(&o->plan);
+}
+
+bool
+overview_is_ignored(const struct overview *o, const struct xml_node *resource, const char *id)
+{
+    const char *list = resource_meta(o->cib, resource, "aws-ignore-findings");
+    OCF_FREE char *copy = must_have(strdup(list == nullptr ? "" : list));
+    char *rest = copy;
+
+    for (const char *word = nullptr; (word = strsep(&rest, " ,")) != nullptr;) {
+        if (strcmp(word, id) == 0) {
+            return true;
+        }
+    }
+    return false;
 }

@@ -48,4 +48,7 @@ void overview_done(struct overview *o);
 /*! \brief Whether instance-health runs on a node, and Pacemaker monitors it. */
 bool overview_has_reporter(const struct overview *o, const char *node);
 
+/*! \brief Whether the operator ignores a finding for a resource, or for nullptr by the defaults. */
+bool overview_is_ignored(const struct overview *o, const struct xml_node *resource, const char *id);
+
 #endif

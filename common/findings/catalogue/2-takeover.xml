@@ -84,6 +84,22 @@
     <remedy-ja>すべてのノードでアップグレードを完了する</remedy-ja>
     <page>operate/operations.md#patching-and-upgrading-a-node</page>
   </finding>
+  <finding id="upgrade-needed" scope="cluster" severity="warning">
+    <cause>these resources have the settings of an earlier release, with its faults: {resources}</cause>
+    <cause-ja>次のリソースの設定は以前のリリースのままで、その不具合が残っています: {resources}</cause-ja>
+    <remedy>when all nodes have this version, convert them; the services keep running</remedy>
+    <remedy-ja>全ノードをこのバージョンにしてから変換する。サービスは停止しない</remedy-ja>
+    <command>ocf-aws upgrade</command>
+    <page>operate/upgrade.md#what-is-converted</page>
+  </finding>
+  <finding id="upgrade-unfinished" scope="cluster" severity="warning">
+    <cause>an upgrade was interrupted, and may have left the cluster in maintenance mode</cause>
+    <cause-ja>アップグレードが中断されました。クラスターがメンテナンスモードのままの可能性があります</cause-ja>
+    <remedy>finish it before you end that mode, or the converted resources may restart</remedy>
+    <remedy-ja>メンテナンスモードを終了する前に完了させる。先に終了すると、変換したリソースが再起動されることがある</remedy-ja>
+    <command>ocf-aws upgrade</command>
+    <page>operate/upgrade.md#if-it-is-interrupted</page>
+  </finding>
   <finding id="file-missing" scope="resource" severity="warning" failover="impossible" presumed="yes">
     <cause>{name} is missing on {lacking}</cause>
     <cause-ja>{lacking} に {name} がありません</cause-ja>

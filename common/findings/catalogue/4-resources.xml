@@ -238,16 +238,17 @@
   <finding id="disk-restore-unnoticed" scope="resource" severity="note">
     <cause>{resource} would take a volume from a snapshot for up to date</cause>
     <cause-ja>{resource} は、スナップショットから復元したボリュームを最新とみなしてしまいます</cause-ja>
-    <remedy>when both nodes have this version, change its agent to ocf:ocf-aws:drbd by the steps of the manual; the service keeps running</remedy>
-    <remedy-ja>両ノードをこのバージョンにした後、マニュアルの手順でエージェントを ocf:ocf-aws:drbd に変更する。サービスは停止しない</remedy-ja>
-    <page>set-up/drbd.md#disks-of-earlier-versions</page>
+    <remedy>when all nodes have this version, change its agent with this command; the service keeps running</remedy>
+    <remedy-ja>全ノードをこのバージョンにしてから、次のコマンドでエージェントを変更する。サービスは停止しない</remedy-ja>
+    <command>ocf-aws upgrade</command>
+    <page>operate/upgrade.md#what-is-converted</page>
   </finding>
   <finding id="disk-without-secret" scope="resource" severity="note">
     <cause>{resource} has no shared secret, so DRBD accepts any peer with the address of the other node</cause>
     <cause-ja>{resource} には共有シークレットがなく、DRBD は相手ノードのアドレスからの接続をすべて受け入れます</cause-ja>
-    <remedy>give both nodes a secret with "ocf-aws repair {service} --secret=FILE"; the service keeps running</remedy>
-    <remedy-ja>"ocf-aws repair {service} --secret=FILE" で両ノードにシークレットを設定する。サービスは停止しない</remedy-ja>
-    <page>set-up/drbd.md#disks-of-earlier-versions</page>
+    <remedy>give both nodes a secret with "ocf-aws upgrade --secret=FILE"; the service keeps running</remedy>
+    <remedy-ja>"ocf-aws upgrade --secret=FILE" で両ノードにシークレットを設定する。サービスは停止しない</remedy-ja>
+    <page>operate/upgrade.md#a-shared-secret-for-a-disk</page>
   </finding>
   <finding id="mirror-disconnected" scope="resource" severity="warning">
     <cause>the other node answers, but the mirror does not replicate; {node} has all data up to {until}</cause>
@@ -294,9 +295,9 @@
   <finding id="drbd-handler-too-old" scope="resource" severity="error" failover="impossible">
     <cause>{resource} cannot fail over, and its writes hang when the other node is lost: {handler} cannot read the node states of this Pacemaker</cause>
     <cause-ja>{resource} はフェイルオーバーできず、相手ノードが停止すると書き込みも止まります。{handler} が、この Pacemaker のノード状態を読み取れません</cause-ja>
-    <remedy>on each node, put /usr/libexec/ocf-aws/drbd-fence-peer before the handler in DRBD's configuration</remedy>
-    <remedy-ja>各ノードで、DRBD の設定のハンドラーの前に /usr/libexec/ocf-aws/drbd-fence-peer を追加する</remedy-ja>
-    <command>sed -i 's|"/usr/lib/drbd/crm-fence-peer|"/usr/libexec/ocf-aws/drbd-fence-peer /usr/lib/drbd/crm-fence-peer|' /etc/drbd.d/*</command>
+    <remedy>put drbd-fence-peer before the handler, with this command on each node; DRBD needs no restart</remedy>
+    <remedy-ja>各ノードで次のコマンドを実行し、ハンドラーの前に drbd-fence-peer を追加する。DRBD の再起動は不要</remedy-ja>
+    <command>ocf-aws upgrade</command>
     <details>Pacemaker 2.1.7 has changed the form of the node states. DRBD uses the new setting without a restart.</details>
     <details-ja>Pacemaker 2.1.7 でノード状態の形式が変わりました。新しい設定は、DRBD を再起動しなくても有効になります。</details-ja>
     <page>set-up/drbd.md#the-fence-peer-handler</page>
@@ -304,19 +305,17 @@
   <finding id="drbd-handler-gives-up" scope="resource" severity="warning">
     <cause>{resource} can lose writes if fencing takes long: after its timeout, {handler} lets them go on without fencing</cause>
     <cause-ja>フェンシングが長引くと、{resource} の書き込みが失われるおそれがあります。{handler} は、タイムアウト後にフェンシングを待たずに書き込みを再開させます</cause-ja>
-    <remedy>on each node, put /usr/libexec/ocf-aws/drbd-fence-peer before the handler in DRBD's configuration; DRBD needs no restart</remedy>
-    <remedy-ja>各ノードで、DRBD の設定のハンドラーの前に /usr/libexec/ocf-aws/drbd-fence-peer を追加する。DRBD の再起動は不要</remedy-ja>
-    <command>sed -i 's|"/usr/lib/drbd/crm-fence-peer|"/usr/libexec/ocf-aws/drbd-fence-peer /usr/lib/drbd/crm-fence-peer|' /etc/drbd.d/*</command>
+    <remedy>put drbd-fence-peer before the handler, with this command on each node; DRBD needs no restart</remedy>
+    <remedy-ja>各ノードで次のコマンドを実行し、ハンドラーの前に drbd-fence-peer を追加する。DRBD の再起動は不要</remedy-ja>
+    <command>ocf-aws upgrade</command>
     <page>set-up/drbd.md#the-fence-peer-handler</page>
   </finding>
   <finding id="check-fences-when-full" scope="resource" severity="warning">
     <cause>{resource} fences a healthy node when the volume of {directory} is full</cause>
     <cause-ja>{directory} のボリュームが満杯になると、{resource} が正常なノードをフェンシングします</cause-ja>
-    <remedy>when all nodes have this version of ocf-aws, change the provider; that restarts {resource} and what depends on it</remedy>
-    <remedy-ja>全ノードの ocf-aws をこのバージョンにしてから、プロバイダーを変更する ({resource} と、それに依存するリソースが再起動する)</remedy-ja>
-    <command>cibadmin --modify --xml-text '&lt;primitive id="{resource}" provider="ocf-aws"/>'</command>
-    <details>No resource depends on the checks that ocf-aws setup has created, so their service goes on.</details>
-    <details-ja>ocf-aws setup が作成した監視に依存するリソースはないため、サービスは中断しません。</details-ja>
+    <remedy>when all nodes have this version, change its agent with this command; the service keeps running</remedy>
+    <remedy-ja>全ノードをこのバージョンにしてから、次のコマンドでエージェントを変更する。サービスは停止しない</remedy-ja>
+    <command>ocf-aws upgrade</command>
     <page>set-up/volumes.md#a-full-volume</page>
   </finding>
   <finding id="check-on-drbd" scope="resource" severity="warning">

@@ -2,6 +2,7 @@
 """DRBD's handlers and the installed Pacemaker. Only the state of the disk is a stub."""
 
 import json
+import re
 
 import pytest
 from harness import drbd_handler
@@ -19,7 +20,7 @@ cp -r /etc/drbd.d /run/drbd.d
 mount --bind /run/drbd.d /etc/drbd.d
 pcs cluster cib /tmp/cib.xml
 change() { pcs -f /tmp/cib.xml "$@"; }
-change resource create drbd ocf:linbit:drbd drbd_resource=db promotable notify=true
+change resource create drbd ocf:ocf-aws:drbd drbd_resource=db promotable notify=true clone-max=2
 for node in n1 n2; do
     change constraint location add no-$node drbd-clone $node -- -INFINITY resource-discovery=never
 done
@@ -58,9 +59,10 @@ def test_node_that_is_online_is_banned(cluster, version):
 
 @pytest.mark.parametrize("version", FILES)
 def test_check_names_a_handler_that_would_wait_and_its_remedy(cluster, version, monkeypatch):
+    # drbdadm would take the syntax of its files from the kernel module.
+    module = f"DRBD_DRIVER_VERSION_OVERRIDE={MODULES[version]}"
+
     def findings():
-        # drbdadm would take the syntax of its files from the kernel module.
-        module = f"DRBD_DRIVER_VERSION_OVERRIDE={MODULES[version]}"
         done = cluster.exec("n1", "env", module, "ocf-aws", "check", "--json", check=False)
         found = json.loads(done.stdout)["findings"]
         return [each for each in found if each["id"].startswith("drbd-handler-")]
@@ -76,9 +78,33 @@ def test_check_names_a_handler_that_would_wait_and_its_remedy(cluster, version, 
     (found,) = findings()
     assert (found["id"], found["severity"]) == wanted, found
     for _ in range(2):
-        cluster.exec("n1", "sh", "-c", found["command"])
+        cluster.exec("n1", "sh", "-c", f"{module} {found['command']} --yes")
         assert cluster.exec("n1", "cat", "/etc/drbd.d/db.res").stdout == new
     assert findings() == []
+
+
+def test_upgrade_wraps_each_form_of_the_handler_and_corrects_the_scores(cluster):
+    def upgrade(*options):
+        module = f"DRBD_DRIVER_VERSION_OVERRIDE={MODULES['8.4']}"
+        return cluster.exec("n1", "env", module, "ocf-aws", "upgrade", *options).stdout
+
+    handler = "/usr/lib/drbd/crm-fence-peer.sh"
+    old = drbd_handler.configuration("8.4").replace("resource nfs", "resource db")
+    old = re.sub(r' fence-peer ".*";', f' fence-peer {handler};\n# fence-peer "{handler}";', old)
+    write(cluster, "/etc/drbd.d/db.res", old)
+    cluster.exec("n1", "chmod", "640", "/etc/drbd.d/db.res")
+    scores = ["crm_resource", "--resource=drbd"]
+    cluster.exec("n1", *scores, "--set-parameter=adjust_master_score", "-v", "5 0 1000 10000")
+    cluster.exec("n2", "ocf-aws", "check", check=False)
+    assert "drbd (n1): run DRBD's handler" in upgrade("--dry-run")
+    assert cluster.exec("n1", "cat", "/etc/drbd.d/db.res").stdout == old
+    upgrade("--yes")
+    wrapped = f'fence-peer "/usr/libexec/ocf-aws/drbd-fence-peer {handler}";'
+    new = old.replace(f"fence-peer {handler};", wrapped)
+    assert cluster.exec("n1", "cat", "/etc/drbd.d/db.res").stdout == new != old
+    assert cluster.exec("n1", "stat", "-c%a", "/etc/drbd.d/db.res").stdout == "640\n"
+    got = cluster.exec("n1", *scores, "--get-parameter=adjust_master_score").stdout
+    assert got == "0 0 1000 10000\n"
 
 
 def test_lost_node_is_awaited_until_it_is_fenced(cluster):

@@ -8,12 +8,12 @@ import threading
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from harness import machines, release, setup, status
+from harness import release, setup, status, upgrading
 from harness.lab_names import lab_name
 from harness.machines import SETTLE_S, run
 from harness.manual import commands
 from harness.setup import Drawn, Operator, formed
-from lab import history
+from harness.verbs import agreed
 from lab.machines import set_up
 from lab.state import until
 from lab.topology import SCENARIOS
@@ -23,7 +23,8 @@ pytestmark = [pytest.mark.long, pytest.mark.machines]
 DRAWN = Drawn("db", "192.168.7.7", ["n1", "n2"], [11, 12])
 OPTIONS = ("--service=postgresql", f"--ip={DRAWN.ip}", "--disk=n1=/dev/nvme1n1,n2=/dev/nvme1n1")
 MIRROR = "/usr/libexec/ocf-aws/mirror db"
-NOTES = {"disk-restore-unnoticed", "disk-without-secret"}
+STEPS = commands("docs/operate/upgrade.md", "In maintenance mode")
+NOTES = {"disk-restore-unnoticed", "disk-without-secret", "upgrade-needed"}
 
 
 @pytest.fixture(scope="module")
@@ -76,19 +77,20 @@ def wait_in_sync(lab):
 
 def test_upgrade_does_not_stop_the_service(operator, lost_rows):
     lab = operator.lab
-    for node in operator.nodes:
-        machines.copy(lab, set_up.built_package(), node, "/tmp/new.deb")
-        run(lab, "dpkg --install /tmp/new.deb", node)
-    operator.write_files("db", *OPTIONS)
+    with upgrading.undisturbed(lab):
+        upgrading.in_maintenance(lab, set_up.built_package(), STEPS)
+        assert notes(lab) == {"disk-without-secret"}
+        run(lab, f"umask 077; echo {'a1' * 16} >{setup.HOME}/drbd-secret")
+        for node in operator.nodes:
+            (block,) = commands("docs/operate/upgrade.md", "A shared secret for a disk")
+            run(lab, agreed(block.strip()), node)
+        run(lab, "until grep -qs ^vol- /var/lib/ocf-aws/drbd-db.volume; do sleep 2; done; sync")
+        assert notes(lab) == set()
+        assert lost_rows() == 0
+    upgrading.assert_disk_is_current(lab, "db-")
+    # The files that `setup` writes today fit the converted disk.
+    operator.write_files("db", *OPTIONS, "--clients=10.0.0.0/16")
     run(lab, f"sh {setup.HOME}/db/node.sh")
-    assert notes(lab) == NOTES
-    run(lab, f"umask 077; echo {'a1' * 16} >{setup.HOME}/db/drbd-secret")
-    for block in commands("docs/set-up/drbd.md", "Disks of earlier versions"):
-        run(lab, block)
-    run(lab, "until grep -qs ^vol- /var/lib/ocf-aws/drbd-db.volume; do sleep 2; done; sync")
-    assert notes(lab) == set()
-    assert lost_rows() == 0
-    assert len(history.active_periods(lab, "db-postgres")) == 1
 
 
 def test_active_node_is_lost_and_comes_back_from_a_snapshot(operator, lost_rows):

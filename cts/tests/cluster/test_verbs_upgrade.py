@@ -21,7 +21,9 @@ def upgrade(operator):
     active, standby = operator.roles("db")
     release.uncover(operator.lab, standby)
     release.uncover(operator.lab, active)
+    operator.verb(active, "upgrade", "--yes")
     shown = status.ask(operator.lab, active, "check")
+    assert shown.finding("upgrade-needed") is None
     assert [one["state"] for one in shown.services.values()] == ["running", "running"]
     assert processes(operator) == before
 

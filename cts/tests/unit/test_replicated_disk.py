@@ -251,16 +251,12 @@ def test_verb_erases_a_restored_disk_only_with_consent(node):
 @as_root
 def test_exit_code_of_a_verb_tells_whether_it_has_begun(node):
     assert "the cluster has: db" in verb(node, "release shop", 3)
+    assert "run: ocf-aws upgrade" in verb(node, "repair db", 1)
     assert "leave out --force" in verb(node, "release db --force", 1)
     assert "has not stopped" in verb(node, "release db", 2)
 
 
-@pytest.mark.parametrize("is_old", [False, pytest.param(True, marks=as_root)])
-def test_added_node_gets_no_disk(node, is_old):
-    if is_old:
-        added = "//rsc_location[@resource-discovery] | //nvpair[@name='clone-max']"
-        node.run("cibadmin", "--delete-all", "--force", "--xpath", added)
-        verb(node, "repair db")
+def test_added_node_gets_no_disk(node):
     node.run("cibadmin", "--create", "--scope=nodes", "--xml-text", '<node id="3" uname="n3"/>')
     node.simulate("--node-up=n3")
     used = ET.parse(node.cib).iterfind("status/*[@uname='n3']//lrm_resource")

@@ -1,0 +1,76 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""An operator who upgrades a cluster by the manual, and the proof that nothing was restarted."""
+
+import contextlib
+import time
+import xml.etree.ElementTree as ET
+from collections.abc import Iterator
+from pathlib import Path
+
+from lab import history
+from lab.handle import Lab
+from lab.state import until
+
+from harness import machines
+from harness.verbs import Verbs
+
+PACKAGE = "/tmp/new.deb"
+
+
+def cib(lab: Lab, node: str) -> ET.Element:
+    return ET.fromstring(lab.exec(node, "cibadmin", "--query").stdout)
+
+
+def is_at_rest(lab: Lab, node: str) -> bool:
+    """Return whether the scheduler has no action left, not even the first run of a monitor."""
+    plan = lab.exec(node, "crm_simulate", "--live-check", "--simulate", "--output-as=xml").stdout
+    is_pending = cib(lab, node).find(".//lrm_rsc_op[@op-status='-1']") is not None
+    return ET.fromstring(plan).find("transition/rsc_action") is None and not is_pending
+
+
+@contextlib.contextmanager
+def undisturbed(lab: Lab) -> Iterator[None]:
+    """Expect no start, stop, promotion, failure or fencing until all monitors run again."""
+    first = next(iter(lab.topology.nodes))
+    until(lambda: is_at_rest(lab, first), machines.SETTLE_S, "the cluster to rest", 2)
+    assert history.operations(lab), "the logs show no start, so they would show no restart"
+    began = time.monotonic()
+    yield
+    assert cib(lab, first).find(".//nvpair[@name='maintenance-mode'][@value='true']") is None
+    until(lambda: is_at_rest(lab, first), machines.SETTLE_S, "the monitors to run again", 2)
+    events = (*history.operations(lab), *history.failures(lab), *history.stops(lab, "stopping"))
+    assert [each for each in events if each.t > began] == []
+    promotions = history.all_active_periods(lab, "promote").values()
+    assert [each for periods in promotions for each in periods if each.began > began] == []
+
+
+def install(lab: Lab, package: Path, node: str) -> None:
+    machines.copy(lab, package, node, PACKAGE)
+    machines.run(lab, f"{machines.APT} {PACKAGE}; sync", node)
+
+
+def in_maintenance(lab: Lab, package: Path, blocks: list[str]) -> None:
+    """Upgrade machines between the manual's blocks that begin and end maintenance mode."""
+    begin, end = blocks
+    machines.run(lab, begin)
+    for node in lab.topology.nodes:
+        install(lab, package, node)
+    for node in lab.topology.nodes:
+        assert "will do this" not in Verbs(lab).verb(node, "upgrade", "--yes")
+    machines.run(lab, end)
+
+
+def assert_disk_is_current(lab: Lab, prefix: str) -> None:
+    """Compare a converted PostgreSQL on the disk db with what `setup` writes today."""
+    now = cib(lab, "n1")
+    assert now.find(f".//primitive[@id='{prefix}drbd'][@provider='ocf-aws']") is not None
+    assert now.find(".//nvpair[@value='/usr/libexec/ocf-aws/postgresql-query']") is not None
+    for node in lab.topology.nodes:
+        assert "ocf-aws/drbd-fence-peer /" in lab.exec(node, "drbdadm", "dump", "db").stdout
+    add_node = """cibadmin --query >/tmp/cib; export CIB_file=/tmp/cib
+        cibadmin --create --scope=nodes --xml-text '<node id="3" uname="n3"/>'
+        crm_simulate --xml-file=/tmp/cib --node-up=n3 --simulate --output-as=xml"""
+    plan = ET.fromstring(lab.exec("n1", "sh", "-ec", add_node).stdout)
+    used = {each.get("resource", "") for each in plan.iterfind("transition/rsc_action[@node='n3']")}
+    assert used
+    assert not any(name.startswith((f"{prefix}drbd", f"{prefix}volume")) for name in used)
