@@ -73,16 +73,21 @@ All are native programs and need no AWS CLI.
 %make_install %{?compiler} CFLAGS="%{optflags}" LDFLAGS="%{?build_ldflags}" PREFIX=%{_prefix} \
     OCF_ROOT=%{_prefix}/lib/ocf BINDIR=%{_bindir} SBINDIR=%{_sbindir} \
     MANDIR=%{_mandir} DOCDIR=%{_docdir}
+agents/ocf-aws/upgrade/write-preinst rpm %{buildroot} >preinst
 
 %check
 %if %{with check}
 %make_build %{?compiler} CFLAGS="%{optflags}" LDFLAGS="%{?build_ldflags}" check-unit
 %endif
 
+%pre -f preinst
+
 %post
 # The package has a drop-in for pacemaker.service. A reload restarts nothing.
 if [ -d /run/systemd/system ]; then
     systemctl --system daemon-reload || :
+    # `ocf-aws upgrade` on another node learns the version by this, also in maintenance mode.
+    timeout 10 attrd_updater --private --name aws-version --update "$(ocf-aws --version)" >/dev/null 2>&1 || :
 fi
 
 %files

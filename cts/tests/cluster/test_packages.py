@@ -52,7 +52,7 @@ def unpack(deb: Path, root: Path) -> None:
     for name in ("updates", "info", "triggers"):
         (database / name).mkdir(parents=True)
     (database / "status").touch()
-    run("dpkg", f"--root={root}", "--force-depends", "--unpack", deb)
+    run("dpkg", f"--root={root}", "--force-depends", "--force-script-chrootless", "--unpack", deb)
 
 
 @pytest.fixture
