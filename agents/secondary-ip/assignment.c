@@ -79,6 +79,7 @@ add_link(struct ocf_ctx *ctx, const struct secondary *s, size_t i)
         memcpy(l.shown, s->owners[i].instance_id[0] == '\0' ? owner : s->owners[i].instance_id,
                sizeof(l.shown));
     }
+    memcpy(l.stored, owner, sizeof(l.stored));
     l.evict_first = l.fit == LINK_ELSEWHERE && a->family == AF_INET6;
     link_add(ctx, &l, "%s is assigned to %s, not to this node", ADDR_TEXT(a), owner);
 }

@@ -64,7 +64,7 @@ static void
 add_line(const struct link *l, struct buf *ret)
 {
     buf_addf(ret, "(%s %s %zu %s %s)\n", l->container,
-             l->address.family == 0 ? "" : CIDR_TEXT(&l->address), l->index, l->shown,
+             l->address.family == 0 ? "" : CIDR_TEXT(&l->address), l->index, l->stored,
              l->shown_address.family == 0 ? "" : ADDR_TEXT(&l->shown_address));
 }
 
@@ -479,7 +479,7 @@ leave_denied(struct ocf_ctx *ctx, const struct batch *b)
         }
         l->is_left = true;
         add_line(l, ctx->left_links);
-        if (l->evict_first) { /* once it is evicted, the link has no target */
+        if (l->container[0] == '\0') { /* an eviction or a termination ends an assignment */
             add_line(&(struct link){.address = l->address, .index = l->index}, ctx->left_links);
         }
     }

@@ -44,6 +44,7 @@ struct link {
     struct addr address;         /* the destination of a route */
     char target[AWS_ID_MAX];     /* the target that leads toward this node */
     char shown[AWS_ID_MAX];      /* the instance to which the link leads now, or else its target */
+    char stored[AWS_ID_MAX];     /* its target now, which outlasts the instance behind it */
     struct addr shown_address;   /* the address to which a record leads now */
     struct aws_session *session; /* set if the link is in another region or account */
     size_t index;                /* the agent's own number for the link */

@@ -6,6 +6,9 @@
 #include "base/log.h"
 #include "base/text.h"
 #include "cluster/cib.h"
+#include "ocf/actions.h"
+#include "ocf/link.h"
+#include "vip/routes.h"
 
 #include <stdio.h>
 
@@ -168,9 +171,9 @@ rivals_of(const struct survey *s, const struct ec2_route *route)
 
 /* Rule 7: check whether an interface that is not known as a node's belongs to no node. */
 static bool
-is_surely_foreign(const struct survey *s, const struct ec2_route *r)
+is_surely_foreign(const struct survey *s)
 {
-    if (s->f->is_denied || (s->f->has_ticket && !rivals_of(s, r).include_node)) {
+    if (s->f->is_denied) {
         return false;
     }
     return s->interfaces.is_read_by_id || are_all_nodes_known(&s->interfaces);
@@ -187,18 +190,30 @@ judge_interface(struct survey *s, const char *vpc_id, const struct ec2_route *r,
         return 0;
     }
     TRY(read_nodes(s, e));
-    if (leads_to_node(s, r) || (s->f->has_ticket && !needs_proof && !sees_rivals)) {
+    if (leads_to_node(s, r) || (s->f->has_ticket && !needs_proof)) {
         return 0;
     }
     TRY(find_interfaces(s, vpc_id, e));
     if (leads_to_node(s, r) || (sees_rivals && r->blackhole && !rivals_of(s, r).include_node)) {
         return 0;
     }
-    if (!needs_proof && !is_surely_foreign(s, r)) {
+    if (!needs_proof && !is_surely_foreign(s)) {
         log_info("%s may belong to no cluster node, but counts as one", r->target);
         return 0;
     }
     return 1;
+}
+
+/* Check whether a start has left this very route, because IAM denied its change. */
+static bool
+was_left(const struct survey *s, const struct ec2_route_table *table, const struct ec2_route *r)
+{
+    OCF_BUF struct buf left = BUF_INIT(CACHE_ENTRY_MAX);
+    struct link l = route_link(table->id, &r->destination, "");
+
+    l.fit = LINK_ELSEWHERE;
+    (void)snprintf(l.stored, sizeof(l.stored), "%.*s", AWS_ID_MAX - 1, r->target);
+    return ocf_entry_get(s->ctx, OCF_LEFT_KEY, &left) && link_is_listed(&left, &l);
 }
 
 /* Returns 1 if a route is foreign, 0 if not, or an error. */
@@ -209,7 +224,7 @@ judge(struct survey *s, const struct ec2_route_table *table, const struct ec2_ro
     struct foreign_verdict verdict = {.is_for_address = is_for_address(s, r)};
     int rc = 0;
 
-    if (is_abandoned(r) || strcmp(r->target, s->in->nic->eni_id) == 0) {
+    if (is_abandoned(r) || strcmp(r->target, s->in->nic->eni_id) == 0 || was_left(s, table, r)) {
         return 0;
     }
     if (!leads_to_interface(r)) {

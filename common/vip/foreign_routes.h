@@ -21,8 +21,10 @@
  *      foreign, because a node has probably replaced that instance.
  *   6. In a route to a network, any other interface of a running instance is foreign.
  *   7. Any other interface is foreign if it is certain to belong to no node. That is not certain
- *      outside a cluster, or if EC2 does not identify the nodes. With a ticket, the interface may
- *      belong to another site, unless another route to the destination leads to a node.
+ *      outside a cluster, if EC2 does not identify the nodes, or with a ticket, because the
+ *      interface may belong to another site.
+ *
+ * A route that a start has left because of IAM is not foreign until its target changes.
  *
  * Rules 2, 3 and 5 settle the usual failover without a request.
  *

@@ -89,6 +89,7 @@ route_add_link(struct ocf_ctx *ctx, struct link *l, const struct ec2_route *show
     }
     (void)snprintf(l->shown, sizeof(l->shown), "%.*s", AWS_ID_MAX - 1,
                    shown->instance_id[0] == '\0' ? shown->target : shown->instance_id);
+    (void)snprintf(l->stored, sizeof(l->stored), "%.*s", AWS_ID_MAX - 1, shown->target);
     l->advice = "run crm_resource --force-start";
     /* The exit reason leaves out a target in parentheses if there is no room for it. */
     if (shown->blackhole) {

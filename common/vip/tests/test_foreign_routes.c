@@ -3,8 +3,11 @@
 #include "tests/fake_program.h"
 
 #include "base/array.h"
+#include "ocf/actions.h"
 #include "ocf/client.h"
+#include "ocf/link.h"
 #include "vip/foreign_routes.h"
+#include "vip/routes.h"
 
 #define PEER_ENI "eni-0123456789abcdef2"
 #define PEER     "i-0123456789abcdef2"
@@ -19,6 +22,7 @@ static const struct {
     {'h', {.target = FAKE_ENI, .instance_id = "i-0123456789abcdef1"}},   /* here */
     {'p', {.target = PEER_ENI, .instance_id = PEER}},                    /* the other node */
     {'P', {.target = PEER_ENI, .instance_id = PEER, .blackhole = true}}, /* stopped */
+    {'T', {.target = PEER_ENI, .blackhole = true}},                      /* terminated */
     {'2', {.target = "eni-00000002", .instance_id = PEER}},              /* its second interface */
     {'s', {.target = "eni-00000009", .instance_id = "i-00000009"}},      /* a stranger */
     {'S', {.target = "eni-00000008", .instance_id = "i-00000008", .blackhole = true}},
@@ -129,8 +133,10 @@ foreign_routes_are_those_of_gateways_and_strangers(void **state)
         {"a network of a stranger with a ticket", NETWORK, "s", "s", TICKET, BOTH},
         {"a network of a stopped instance with a ticket", NETWORK, "S", "", TICKET, nullptr},
         {"an address of another site", ADDRESS, "ss", "", TICKET, nullptr},
-        {"an address that another site was moving", ADDRESS, "sS", "", TICKET, BOTH},
-        {"a stranger beside a node with a ticket", ADDRESS, "ps", "s", TICKET, BOTH},
+        {"an address that another site was moving", ADDRESS, "sS", "", TICKET, nullptr},
+        {"an address that a node has half taken from another site", ADDRESS, "ps", "", TICKET,
+         nullptr},
+        {"the same, by this node", ADDRESS, "hs", "", TICKET, nullptr},
         {"a network with a remote node", NETWORK, "hs", "s", REMOTE, BOTH},
         {"an address with a remote node", ADDRESS, "hs", "", REMOTE, BOTH},
         {"a network with Corosync on an overlay", NETWORK, "hp", "p", CLUSTER, INTERFACES("")},
@@ -198,12 +204,74 @@ foreign_routes_know_a_recorded_node_despite_a_denial(void **state)
     assert_int_equal(separate(&ctx, &found, NETWORK, "sp", "s"), 0);
 }
 
+static void
+add_link(struct ocf_ctx *ctx, const char *table_id, char letter)
+{
+    struct link l = route_link(table_id, &(struct addr){}, FAKE_ENI);
+
+    assert_true(addr_parse_cidr(ADDRESS, &l.address));
+    for (size_t i = 0; i < ARRAY_LEN(targets); i++) {
+        if (targets[i].letter == letter) {
+            route_add_link(ctx, &l, &targets[i].route);
+        }
+    }
+}
+
+/* Let a start leave the route of a table at a target, because IAM denies the change. */
+static void
+leave(struct fake *f, struct ocf_ctx *ctx, const char *table_id, char letter, struct buf *ret)
+{
+    static const struct link_ops links = {.call = route_call};
+    static const struct ocf_agent agent = {.metadata.name = "test", .links = &links};
+    struct aws_session *session = nullptr;
+    struct err e = {};
+
+    begin(f, ctx, CLUSTER);
+    ctx->agent = &agent;
+    ctx->left_links = ret;
+    assert_int_equal(ocf_aws(ctx, &session, &e), 0);
+    add_link(ctx, "h", 'h');
+    add_link(ctx, table_id, letter);
+    FAKE_SCRIPT(f, {.status = 403, .answer = FAKE_EC2_ERROR("UnauthorizedOperation", "m")});
+    assert_int_equal(link_take(ctx, false, &e), OCF_ACQUIRE_NOTHING);
+    ocf_entry_put(ctx, OCF_LEFT_KEY, ret);
+    ctx->left_links = nullptr;
+    link_clear(ctx);
+}
+
+static void
+left_route_is_unchanged_by_the_end_of_its_instance(void **state)
+{
+    OCF_BUF struct buf left = BUF_INIT(CACHE_ENTRY_MAX);
+    FAKE_INSTANCE ctx;
+
+    leave(*state, &ctx, "P", 'P', &left);
+    add_link(&ctx, "P", 'T');
+    add_link(&ctx, "P", 's');
+    assert_true(link_is_listed(&left, &ctx.links.items[0]));
+    assert_false(link_is_listed(&left, &ctx.links.items[1]));
+}
+
+static void
+left_route_is_not_foreign_beside_those_that_have_moved(void **state)
+{
+    OCF_CLEANUP(foreign_routes_done) struct foreign_routes found = {};
+    OCF_BUF struct buf left = BUF_INIT(CACHE_ENTRY_MAX);
+    FAKE_INSTANCE ctx;
+
+    leave(*state, &ctx, "S", 'S', &left);
+    FAKE_SCRIPT(*state, {ASKED, .status = 200, .answer = BOTH});
+    assert_int_equal(separate(&ctx, &found, ADDRESS, "hSs", "s"), 0);
+}
+
 int
 main(void)
 {
     static const struct CMUnitTest tests[] = {
         FAKE_TEST(foreign_routes_are_those_of_gateways_and_strangers),
         FAKE_TEST(foreign_routes_let_a_half_done_takeover_go_on),
+        FAKE_TEST(left_route_is_unchanged_by_the_end_of_its_instance),
+        FAKE_TEST(left_route_is_not_foreign_beside_those_that_have_moved),
         FAKE_TEST(foreign_routes_need_an_answer_unless_it_is_denied),
         FAKE_TEST(foreign_routes_know_a_recorded_node_despite_a_denial),
     };

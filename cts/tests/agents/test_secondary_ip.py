@@ -310,6 +310,17 @@ def test_denied_address_is_left_to_the_monitor(second: Runner, cloud: Ec2, denie
     assert holders(cloud, both["ip"]) == {cloud.eni("n1")}
 
 
+def test_denied_address_is_taken_after_its_owner_is_gone(second: Runner, cloud: Ec2) -> None:
+    both = {"ip": f"{IP} {IP6}"}
+    cloud.assign(cloud.eni("n3"), IP)
+    cloud.lab.fault("ec2", "denied", action=ASSIGN)
+    assert second.start("n1", **both).code == OK
+    cloud.lab.clear_faults()
+    cloud.unassign([IP])
+    assert second.monitor("n1", **both).code == OK
+    assert holders(cloud, both["ip"]) == {cloud.eni("n1")}
+
+
 def test_one_of_two_elsewhere_is_drift(second: Runner, cloud: Ec2) -> None:
     both = {"ip": f"{IP} {LONGER}"}
     assert second.start("n1", **both).code == OK
