@@ -79,6 +79,9 @@ look_at_nodes(struct fence *f, const struct cib *c, struct err *e)
         *e = s.own_error;
         return e->code;
     }
+    if (f->options->by_pacemaker) {
+        cluster_copy_tell(&f->own, f->deadline);
+    }
     /* Without the addresses of Corosync, a record would say that the node has none. */
     if (f->options->by_pacemaker && f->nodes.is_complete &&
         cluster_copy_check(&f->client, &f->nodes, &f->own, f->deadline, &copy) ==

@@ -438,10 +438,15 @@ identify_own(struct trial *t, struct aws_client *client, bool is_outside_ec2, st
     } else {
         rc = own_instance_identify(client, &t->nodes, t->deadline, &t->own, e);
     }
+    cluster_copy_tell(&t->own, t->deadline);
     if (cluster_copy_check(client, &t->nodes, &t->own, t->deadline, &why) == CLUSTER_IS_COPY) {
         t->copy = why;
     } else if (why.code < 0) {
         t->is_unanswered = true;
+        if (why.code == -ERR_CONFLICT) {
+            FINDING(t->findings, "record-not-renewed", "node", t->own.node->name, "error",
+                    why.text);
+        }
     }
     return rc;
 }

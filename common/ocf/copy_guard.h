@@ -4,6 +4,9 @@
 
 #include "ocf/agent.h"
 
+/*! \brief For a probe, which precedes the first start on any node: see cluster_copy_tell(). */
+void ocf_tell_instance(struct ocf_ctx *ctx);
+
 /*!
  * \brief Keep a restored copy of a cluster from taking what leads clients to its original
  *

@@ -6,6 +6,7 @@
 #include "base/log.h"
 #include "cluster/node_attribute.h"
 #include "ocf/actions.h"
+#include "ocf/copy_guard.h"
 #include "ocf/restart.h"
 
 #include <crm/common/results.h>
@@ -178,6 +179,9 @@ ocf_monitor(struct ocf_ctx *ctx)
         p.state = OCF_INACTIVE;
     }
     ocf_confirm_loss(ctx, &p);
+    if (ctx->operation == OCF_OP_PROBE) {
+        ocf_tell_instance(ctx);
+    }
     if (is_active && ctx->agent->write_deferred != nullptr) {
         ctx->agent->write_deferred(ctx, &p);
     }

@@ -14,7 +14,8 @@ fence_case_setup(void **state)
     fake_program("stonith_admin", "echo '<pacemaker-result/>'");
     fake_program("cibadmin", "exit 102");
     fake_program("crmadmin", "exit 0");
-    fake_program("attrd_updater", "echo \"$@\" >>\"$CHANGES\"");
+    fake_program("attrd_updater",
+                 "case \"$*\" in *ec2-runs-on*) ;; *) echo \"$@\" >>\"$CHANGES\";; esac");
     fake_program("crm_attribute", "[ $1 = --query ] || echo \"$@\" >>\"$CHANGES\"");
     return rc;
 }

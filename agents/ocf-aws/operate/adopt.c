@@ -48,12 +48,12 @@ look_for_original(struct operation *op, bool *ret_is_copy)
             op,
             "this cluster could take the addresses of a running original: %s. In a "
             "drill, do nothing. Otherwise stop the instances of the original, or add "
-            "--force if it can serve no client. If this node has only replaced that instance, "
-            "terminate the instance instead, and run: crm_resource --cleanup",
+            "--force if it can serve no client. If this node has only replaced an instance, "
+            "start the other nodes instead, and run: crm_resource --cleanup",
             "稼働中のコピー元からアドレスを奪うおそれがあります: %s。"
             "訓練であれば対処は不要です。訓練でなければコピー元のインスタンスを停止するか、"
             "コピー元がサービスを提供できないことを確認して --force を指定してください。"
-            "このノードがそのインスタンスを置き換えただけの場合は、インスタンスを終了してから"
+            "このノードがインスタンスを置き換えただけの場合は、他のノードを起動してから"
             "次を実行してください: crm_resource --cleanup",
             e.text);
     }
@@ -87,12 +87,17 @@ refuse_if_incomplete(struct operation *op)
     if (name[0] == '\0') {
         return STATUS_OK;
     }
+    /* pcs has the addresses and tokens of the original, and destroys the cluster on a removed node.
+     */
     return GIVE_UP(
         op,
-        "%s is not online, so fencing could take the original for it; start it, or "
-        "remove it: pcs cluster node remove %s --skip-offline --force",
+        "%s is not online, so fencing could take the original for it. Start its copy, or delete it "
+        "from corosync.conf on each node of this copy, and run: corosync-cfgtool -R; crm_node "
+        "--force --remove %s. Do not remove it with pcs, which would reach the original",
         "%s がオンラインでないため、フェンシングがコピー元を停止するおそれがあります。"
-        "起動するか、削除してください: pcs cluster node remove %s --skip-offline --force",
+        "そのコピーを起動するか、このコピーの各ノードの corosync.conf から削除して、"
+        "次を実行してください: corosync-cfgtool -R; crm_node --force --remove %s。"
+        "pcs はコピー元に接続するため、pcs では削除しないでください",
         name, name);
 }
 

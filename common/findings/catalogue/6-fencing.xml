@@ -145,8 +145,8 @@
   <finding id="node-is-copy" scope="fencing" severity="warning">
     <cause>{node} is a copy from {vpc} and fences only in its own VPC</cause>
     <cause-ja>{node} は {vpc} からのコピーのため、自分の VPC 内だけでフェンシングします</cause-ja>
-    <remedy>correct the fence devices, remove the nodes that were not restored, and adopt the copy</remedy>
-    <remedy-ja>フェンスデバイスを修正し、リストアしなかったノードをクラスターから削除してから、コピーを正式なクラスターにする</remedy-ja>
+    <remedy>correct the fence devices, and adopt the copy</remedy>
+    <remedy-ja>フェンスデバイスを修正してから、コピーを正式なクラスターにする</remedy-ja>
     <command>ocf-aws adopt</command>
     <page>reference/fence_ec2_instance.md#a-copy-of-a-cluster</page>
   </finding>
@@ -157,6 +157,13 @@
     <remedy>in a drill, do nothing; if the copy is to take the addresses of the original, stop the original and adopt the copy</remedy>
     <remedy-ja>訓練であれば対処は不要。コピー元のアドレスを引き継ぐ場合は、コピー元を停止してから、コピーを正式なクラスターにする</remedy-ja>
     <command>ocf-aws adopt</command>
+    <page>reference/fence_ec2_instance.md#a-copy-of-a-cluster</page>
+  </finding>
+  <finding id="record-not-renewed" scope="fencing" severity="warning">
+    <cause>the new instance of {node} is not recorded, because this cluster may be a copy: {error}</cause>
+    <cause-ja>このクラスターがコピーの可能性があるため、{node} の新しいインスタンスは記録されていません: {error}</cause-ja>
+    <remedy>bring the other nodes online, run ocf-aws check on each of them, and then on {node}</remedy>
+    <remedy-ja>他のノードをオンラインにして、それぞれで ocf-aws check を実行してから、{node} でも実行する</remedy-ja>
     <page>reference/fence_ec2_instance.md#a-copy-of-a-cluster</page>
   </finding>
   <finding id="instance-not-checked" scope="node" severity="warning">

@@ -3,6 +3,8 @@
 #include "tests/fake_instance.h"
 #include "tests/fake_program.h"
 
+#include "cluster/cib.h"
+#include "cluster/cluster_copy.h"
 #include "ocf/copy_guard.h"
 
 #define OWN       "i-0123456789abcdef0"
@@ -21,16 +23,28 @@
 #define HAD_OTHER_ADDRESSES                                                                        \
     .of_n1 = RECORD(I1, FAKE_VPC " 10.0.2.77"), .of_n2 = RECORD(I2, FAKE_VPC " 10.0.4.77")
 
+#define IN_TUNNEL .of_n1 = RECORD(I1, FAKE_VPC), .of_n2 = RECORD(I2, FAKE_VPC)
+#define IN_TWO_REGIONS                                                                             \
+    .of_n1 = RECORD(I1, FAKE_VPC " 10.0.2.77"),                                                    \
+    .of_n2 = RECORD(I2, OTHER_VPC " 10.2.2.77") PAIR("ec2-region", "eu-west-3")
+
 #define INSTANCE(id, state, vpc, address)                                                          \
     "<item><instanceId>" id "</instanceId><instanceState><name>" state "</name></instanceState>"   \
     "<vpcId>" vpc "</vpcId><networkInterfaceSet><item><privateIpAddress>" address                  \
     "</privateIpAddress></item></networkInterfaceSet></item>"
 #define RUNS(id, vpc, address) INSTANCE(id, "running", vpc, address)
-#define SHOWS(instances)                                                                           \
-    .ec2 = {.body = "Action=DescribeInstances",                                                    \
-            .status = 200,                                                                         \
-            .answer = "<DescribeInstancesResponse><reservationSet><item><instancesSet>" instances  \
-                      "</instancesSet></item></reservationSet></DescribeInstancesResponse>"}
+#define ANSWER(instances)                                                                          \
+    .body = "Action=DescribeInstances", .status = 200,                                             \
+    .answer = "<DescribeInstancesResponse><reservationSet><item><instancesSet>" instances          \
+              "</instancesSet></item></reservationSet></DescribeInstancesResponse>"
+#define SHOWS(instances)     .ec2 = {ANSWER(instances)}
+#define FAR_SHOWS(instances) .far = {.url = "ec2.eu-west-3.", ANSWER(instances)}
+#define FAR_DENIES                                                                                 \
+    .far = {.url = "ec2.eu-west-3.",                                                               \
+            .status = 403,                                                                         \
+            .answer = FAKE_EC2_ERROR("UnauthorizedOperation", "m")}
+#define BOTH_RUN_IN_TUNNEL SHOWS(RUNS(I1, FAKE_VPC, "10.9.0.1") RUNS(I2, FAKE_VPC, "10.9.0.2"))
+#define N1_RUNS            SHOWS(RUNS(I1, FAKE_VPC, "10.0.2.77"))
 #define FAILS(status_, code)                                                                       \
     .ec2 = {.body = "Action=DescribeInstances",                                                    \
             .times = FAKE_ALWAYS,                                                                  \
@@ -45,6 +59,11 @@ struct copy_case {
     bool has_left;        /* n2 was a member */
     struct fake_rule ec2; /* not set if EC2 must not be asked */
     const char *original; /* the instance that the refusal names; NULL if the start goes on */
+    struct fake_rule far; /* the answer of another region */
+    const char *told;     /* the instance that n2 says it is, or NULL */
+    bool is_joining;      /* n2 runs Corosync, but not yet Pacemaker */
+    bool keeps_records;   /* although the start goes on */
+    const char *running;  /* if set, adopt must refuse and name this instance */
 };
 
 static void
@@ -61,11 +80,42 @@ set_cluster(const struct copy_case *c)
                    c->is_alone ? 3 : 2, c->has_left ? "left" : "joined");
     fake_program("corosync-cmapctl", script);
     (void)snprintf(script, sizeof(script),
+                   "case \"$*\" in *node_state*) exit %d;; esac; "
                    "echo \"<nodes><node id='1' uname='n1'><instance_attributes>%s"
                    "</instance_attributes></node><node id='2' uname='n2'><instance_attributes>%s"
                    "</instance_attributes></node></nodes>\"",
-                   c->of_n1, c->of_n2);
+                   c->is_joining ? 105 : 0, c->of_n1, c->of_n2);
     fake_program("cibadmin", script);
+    (void)snprintf(script, sizeof(script), "echo \"<r><attribute host='n2' value='%s'/></r>\"",
+                   c->told == nullptr ? "" : c->told);
+    fake_program("attrd_updater", script);
+}
+
+static void
+add_rule(struct fake *f, struct fake_rule rule, unsigned n_calls)
+{
+    rule.times = rule.times == 0 ? n_calls : rule.times;
+    FAKE_SCRIPT(f, rule);
+}
+
+static void
+check_records_and_adoption(struct ocf_ctx *ctx, const struct copy_case *c)
+{
+    OCF_CLEANUP(cluster_nodes_done) struct cluster_nodes nodes = {};
+    const struct deadline d = cib_deadline(ctx->deadline);
+    struct own_instance own;
+    struct err e = {};
+
+    assert_int_equal(cluster_nodes_read(d, &nodes, &e), 0);
+    own_instance_guess(&ctx->client, &nodes, ctx->deadline, &own);
+    if (c->keeps_records) {
+        (void)cluster_copy_check(&ctx->client, &nodes, &own, ctx->deadline, &e);
+        assert_true(nodes.keeps_records);
+    } else if (cluster_copy_require_original_off(&ctx->client, &nodes, &own, ctx->deadline, &e) ==
+                   0 ||
+               strstr(e.text, c->running) == nullptr) {
+        fail_msg("%s: adopt says \"%s\"", c->name, e.text);
+    }
 }
 
 static void
@@ -76,6 +126,7 @@ run_case(struct fake *f, const struct copy_case *c)
     struct fake_rule imds[] = {IMDS_GIVES_TOKEN, IMDS_GIVES("/latest/meta-data/instance-id", OWN),
                                IMDS_GIVES("/latest/meta-data/mac", FAKE_MAC), IMDS_GIVES_IDS};
     size_t n_before = fake_count(f, "DescribeInstances");
+    unsigned n_calls = c->keeps_records || c->running != nullptr ? 2 : 1;
     FAKE_INSTANCE ctx;
     struct err e = {};
     int rc = 0;
@@ -87,8 +138,11 @@ run_case(struct fake *f, const struct copy_case *c)
     fake_script(f, imds, ARRAY_LEN(imds));
     fake_env("AWS_ACCESS_KEY_ID", FAKE_KEY_ID);
     fake_env("AWS_SECRET_ACCESS_KEY", FAKE_SECRET);
+    if (c->far.url != nullptr) {
+        add_rule(f, c->far, n_calls);
+    }
     if (c->ec2.body != nullptr) {
-        FAKE_SCRIPT(f, c->ec2);
+        add_rule(f, c->ec2, n_calls);
     }
     fake_instance_init(f, &ctx, &agent);
     rc = ocf_refuse_in_copy(&ctx, &e);
@@ -96,6 +150,9 @@ run_case(struct fake *f, const struct copy_case *c)
         (c->original != nullptr && strstr(e.text, c->original) == nullptr) ||
         (fake_count(f, "DescribeInstances") > n_before) != (c->ec2.body != nullptr)) {
         fail_msg("%s: result %d, \"%s\"", c->name, rc, e.text);
+    }
+    if (n_calls == 2) {
+        check_records_and_adoption(&ctx, c);
     }
 }
 
@@ -159,8 +216,7 @@ original_and_its_successors_go_on(void **)
          SHOWS(RUNS(I1, FAKE_VPC, "10.0.2.77") INSTANCE(I2, "stopped", FAKE_VPC, A2))},
         {"the same, with a peer in another region", RECORD(I1, FAKE_VPC " " A1),
          RECORD(I2, OTHER_VPC " " A2), SHOWS(RUNS(I1, FAKE_VPC, "10.0.2.77"))},
-        {"the same, in a tunnel", RECORD(I1, FAKE_VPC), RECORD(I2, FAKE_VPC),
-         SHOWS(RUNS(I1, FAKE_VPC, "10.9.0.1") RUNS(I2, FAKE_VPC, "10.9.0.2"))},
+        {"the same, in a tunnel", IN_TUNNEL, .told = I2},
         {"a new address, and the peer was fenced", WAS_READDRESSED, .has_left = true,
          SHOWS(RUNS(I1, FAKE_VPC, "10.0.2.77") INSTANCE(I2, "stopped", FAKE_VPC, A2))},
         {"a new address, and the peer hangs", WAS_READDRESSED, .has_left = true,
@@ -196,6 +252,57 @@ copy_in_another_region_asks_the_region_of_its_original(void **state)
     assert_int_equal(fake_count(*state, "ec2.eu-west-3."), 1);
 }
 
+#define OTHER "i-0123456789abcdef9"
+
+static void
+copy_beside_its_original_is_refused_with_all_its_members(void **)
+{
+    static const struct copy_case cases[] = {
+        {"two regions", IN_TWO_REGIONS, N1_RUNS, FAR_SHOWS(RUNS(I2, OTHER_VPC, "10.2.2.77")),
+         .original = I1},
+        {"only the other region runs", IN_TWO_REGIONS, SHOWS(""),
+         FAR_SHOWS(RUNS(I2, OTHER_VPC, "10.2.2.77")), .original = I2},
+        {"the other region does not answer", IN_TWO_REGIONS, N1_RUNS, FAR_DENIES, .told = OTHER,
+         .original = I1},
+        {"two accounts", IN_TWO_REGIONS, N1_RUNS, FAR_SHOWS(""), .told = OTHER, .original = I1},
+        {"a tunnel", IN_TUNNEL, BOTH_RUN_IN_TUNNEL, .told = OTHER, .original = I1},
+        {"a tunnel, while n2 boots", IN_TUNNEL, BOTH_RUN_IN_TUNNEL, .is_joining = true,
+         .original = I1},
+    };
+
+    run_cases(cases, ARRAY_LEN(cases));
+}
+
+static void
+unknown_member_stops_no_start_and_changes_no_record(void **)
+{
+    static const struct copy_case cases[] = {
+        {"a tunnel", IN_TUNNEL, BOTH_RUN_IN_TUNNEL, .keeps_records = true},
+        {"another account", IN_TWO_REGIONS, N1_RUNS, FAR_SHOWS(""), .keeps_records = true},
+        {"a silent region", IN_TWO_REGIONS, N1_RUNS, FAR_DENIES, .keeps_records = true},
+    };
+
+    run_cases(cases, ARRAY_LEN(cases));
+}
+
+static void
+known_copy_sees_the_original_of_a_node_that_was_not_restored(void **state)
+{
+#define ONLY_N1 RECORD(I1, FAKE_VPC " 10.0.2.77"), RECORD(I2, FAKE_VPC " " A2), .is_alone = true
+    static const struct copy_case steps[] = {
+        {"both run", ONLY_N1, SHOWS(RUNS(I1, FAKE_VPC, "10.0.2.77") RUNS(I2, FAKE_VPC, A2)),
+         .original = I1},
+        {"n1 is stopped", ONLY_N1,
+         SHOWS(INSTANCE(I1, "stopped", FAKE_VPC, "10.0.2.77") RUNS(I2, FAKE_VPC, A2)),
+         .original = "", .running = I2},
+        {"n1 is gone", ONLY_N1, SHOWS(RUNS(I2, FAKE_VPC, A2)), .original = I2},
+    };
+
+    for (size_t i = 0; i < ARRAY_LEN(steps); i++) {
+        run_case(*state, &steps[i]);
+    }
+}
+
 /* Pacemaker repeats a failed start, so one of the attempts would meet an error of EC2. */
 static void
 known_copy_stays_one_until_ec2_shows_its_original_gone(void **state)
@@ -224,6 +331,9 @@ main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(copy_is_refused),
         cmocka_unit_test(original_and_its_successors_go_on),
+        cmocka_unit_test(copy_beside_its_original_is_refused_with_all_its_members),
+        cmocka_unit_test(unknown_member_stops_no_start_and_changes_no_record),
+        FAKE_TEST(known_copy_sees_the_original_of_a_node_that_was_not_restored),
         FAKE_TEST(copy_in_another_region_asks_the_region_of_its_original),
         FAKE_TEST(known_copy_stays_one_until_ec2_shows_its_original_gone),
     };

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """A restored copy of a cluster leaves its original alone until it is adopted."""
 
+import re
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
@@ -123,6 +124,9 @@ def test_copy_without_a_fence_device_takes_nothing(agents: Path) -> None:
         lab.clear_requests()
         copy, _other = lab.start_copy("n1"), lab.start_copy("n2")
         wait_for_refusals(lab, copy, 2)
+        # Only the probes can have told that.
+        told = lab.exec(copy, "attrd_updater", "--query", "--all", "--name", "ec2-runs-on").stdout
+        assert all(lab.topology.member(f"{n}-copy").instance in told for n in lab.topology.nodes)
 
         # A maintenance of the original does not end the drill.
         for node in lab.topology.nodes.values():
@@ -133,3 +137,22 @@ def test_copy_without_a_fence_device_takes_nothing(agents: Path) -> None:
         assert "[cluster-is-copy]" in lab.exec(copy, "ocf-aws", "check", check=False).stdout
         lab.exec(copy, "ocf-aws", "adopt")
         until(lambda: are_started(lab, copy, "name"), SETTLE_S, "the copy to serve")
+
+
+def test_node_that_was_not_restored_is_removed_within_the_copy(agents: Path) -> None:
+    with production("copiesone", agents, "name", has_devices=False) as lab:
+        copy = lab.start_copy("n1")
+        until(lambda: "Online: [ n1 ]" in crm_mon(lab, copy), SETTLE_S, "the copy")
+        advice = lab.exec(copy, "ocf-aws", "adopt", "--force", check=False).stderr
+        commands = re.search(r"and run: (.*?)\. ", " ".join(advice.split()))
+        assert commands and "pcs" not in commands[1], advice
+
+        conf = "/etc/corosync/corosync.conf"
+        without_n2 = re.sub(
+            r"node \{[^}]*name: n2\b[^}]*\}", "", lab.exec(copy, "cat", conf).stdout
+        )
+        lab.exec(copy, "sh", "-c", f'printf %s "$1" >{conf}', "sh", without_n2)
+        lab.exec(copy, "sh", "-ec", commands[1])
+        lab.exec(copy, "ocf-aws", "adopt", "--force")
+        until(lambda: are_started(lab, copy, "name"), SETTLE_S, "the copy to serve")
+        assert "Online: [ n1 n2 ]" in crm_mon(lab, "n1")

@@ -56,6 +56,7 @@ NOT_RUN = {
     "needs the installed package": ("man",),
     "needs the bucket of the stack": ("aws s3",),
     "has a test of its own here": (UNBLOCK,),
+    "is run by test_copies.py": ("corosync-cfgtool -R", "crm_node --force --remove"),
     "is run by test_setup_pages.py": ("ocf-aws setup --name",),
     "is a message": ("attrd_updater shows", "crm_resource returned"),
     "is run by test_crmsh_pages.py or test_documented_commands.py, for one of the nodes": (
@@ -71,6 +72,7 @@ NAMES = {
     "crm resource trace",
     "crm_resource --validate",
     "ocf-aws setup",
+    "pcs cluster node remove",
     "pcs host auth",
     "pcs resource update",
 }
