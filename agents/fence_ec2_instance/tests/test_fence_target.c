@@ -27,7 +27,7 @@
 /* The node n1 has this host's address, and n2 is another one. */
 #define IPV4(...) {.family = AF_INET, .ip.bytes = {__VA_ARGS__}, .prefix_len = 32}
 #define N1_IN(vpc)                                                                                 \
-    {"n1", OWN, {IPV4(127, 0, 0, 1)}, 1, vpc, IPV4(127, 0, 0, 1), 1, true, FAKE_REGION}
+    {"n1", OWN, {IPV4(127, 0, 0, 1)}, 1, vpc, IPV4(127, 0, 0, 1), 1, true, .region = FAKE_REGION}
 #define NODE_N2(id)                                                                                \
     .name = "n2", .instance = id, .addresses = {IPV4(10, 0, 4, 10)}, .n_addresses = 1
 #define WAS_IN(vpc) .vpc_id = vpc, .recorded_address = IPV4(10, 0, 4, 10)
@@ -43,11 +43,18 @@ static struct cluster_node far[] = {N1_IN(FAKE_VPC), {NODE_N2(OLD), WAS_IN(OTHER
 static struct cluster_node copied[] = {N1_IN(OTHER_VPC),
                                        {NODE_N2(OLD), WAS_IN(OTHER_VPC), .is_member = true}};
 /* A restored n1 in the VPC of its original OLD, with the original's address for n2. */
-static struct cluster_node restored[] = {
-    {"n1", OLD, {IPV4(127, 0, 0, 1)}, 1, FAKE_VPC, IPV4(10, 0, 2, 10), 1, true, FAKE_REGION},
-    {NODE_N2(TARGET), WAS_IN(FAKE_VPC)}};
+static struct cluster_node restored[] = {{"n1",
+                                          OLD,
+                                          {IPV4(127, 0, 0, 1)},
+                                          1,
+                                          FAKE_VPC,
+                                          IPV4(10, 0, 2, 10),
+                                          1,
+                                          true,
+                                          .region = FAKE_REGION},
+                                         {NODE_N2(TARGET), WAS_IN(FAKE_VPC)}};
 static struct cluster_node tunnelled[] = {
-    {"n1", OWN, {IPV4(127, 0, 0, 1)}, 1, FAKE_VPC, {}, 1, true, FAKE_REGION},
+    {"n1", OWN, {IPV4(127, 0, 0, 1)}, 1, FAKE_VPC, {}, 1, true, .region = FAKE_REGION},
     {NODE_N2(OLD), .vpc_id = FAKE_VPC, .is_member = true}};
 static struct cluster_node remote[] = {N1_IN(FAKE_VPC), {.name = "n2"}};
 
