@@ -116,6 +116,50 @@ state_of(const struct record_facts *f, const struct promotion *p)
                                                                            : RECORD_VALID;
 }
 
+/* A record that is made afterwards, for data that is known to be the cluster's. */
+static struct promotion
+adopted(const struct record_facts *f, const char *node)
+{
+    return (struct promotion){.state = RECORD_VALID,
+                              .node = node,
+                              .base = f->end.origin == nullptr ? none : *f->end.origin};
+}
+
+/*
+ * Data without a record, for which no published one can be taken. A former active database on a
+ * timeline of the cluster only needs a rewind. Any other data has left the recorded history.
+ */
+static struct promotion
+review_unrecorded(const struct record_facts *f)
+{
+    const struct promotion *latest = nullptr;
+    struct promotion p = {};
+
+    for (const struct promotion *other = f->others; other < f->others + f->n_others; other++) {
+        if (other->state != RECORD_MISSING && !is_stray(other) &&
+            (latest == nullptr || other->epoch > latest->epoch)) {
+            latest = other;
+        }
+    }
+    if (latest == nullptr || !position_exists(f->end) ||
+        position_exists(shared_end(latest->base, f->end))) {
+        return p;
+    }
+    if (f->has_written) {
+        bool may_be_own = latest->node[0] == '\0' || strcmp(latest->node, f->self) == 0;
+
+        return may_be_own && explains(latest, f->end)
+                   ? p
+                   : (struct promotion){.state = RECORD_STRAY, .node = f->self};
+    }
+    if (f->role == CLUSTER_ROLE_FOLLOWER) {
+        return adopted(f, "");
+    }
+    p = *latest;
+    p.state = RECORD_OUTDATED;
+    return p;
+}
+
 struct promotion
 review_record(const struct record_facts *f)
 {
@@ -123,20 +167,17 @@ review_record(const struct record_facts *f)
     struct promotion p = *f->own;
 
     if (f->has_written && !may_have_written(f)) {
-        p = (struct promotion){.state = RECORD_STRAY, .node = f->self};
         /* The active database of the cluster is never a stray. */
-        if (f->role == CLUSTER_ROLE_ACTIVE) {
-            p.state = RECORD_VALID;
-            p.base = origin == nullptr ? none : *origin;
-        }
-        return p;
+        return f->role == CLUSTER_ROLE_ACTIVE
+                   ? adopted(f, f->self)
+                   : (struct promotion){.state = RECORD_STRAY, .node = f->self};
     }
     if (p.state == RECORD_STRAY) {
         return p;
     }
     p = *latest_taken(f);
     if (p.state == RECORD_MISSING) {
-        return p;
+        return review_unrecorded(f);
     }
     p.state = state_of(f, &p);
     /* Later records are compared with the real beginning of this timeline. */

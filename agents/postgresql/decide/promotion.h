@@ -22,7 +22,7 @@ enum record_state {
 struct promotion {
     enum record_state state;
     uint64_t epoch;   /* the time of the promotion; 0 if the record was made afterwards */
-    const char *node; /* which was promoted */
+    const char *node; /* which was promoted; "" if a standby has made the record */
     struct position base;
 };
 
@@ -41,7 +41,12 @@ is_stray(const struct promotion *p)
 struct position recorded_end(struct position end, const struct promotion *p);
 
 /* What the cluster takes a database for. Only a recurring monitor is told that. */
-enum cluster_role { CLUSTER_ROLE_UNKNOWN, CLUSTER_ROLE_STANDBY, CLUSTER_ROLE_ACTIVE };
+enum cluster_role {
+    CLUSTER_ROLE_UNKNOWN,
+    CLUSTER_ROLE_STANDBY,
+    CLUSTER_ROLE_FOLLOWER, /* a standby that was seen to replay what the active database sends */
+    CLUSTER_ROLE_ACTIVE,
+};
 
 struct record_facts {
     const char *self;

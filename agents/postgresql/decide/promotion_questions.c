@@ -17,6 +17,7 @@ read_records(struct facts *f, struct records *r)
 {
     static const char *const roles[] = {[CLUSTER_ROLE_UNKNOWN] = "unknown",
                                         [CLUSTER_ROLE_STANDBY] = "standby",
+                                        [CLUSTER_ROLE_FOLLOWER] = "follower",
                                         [CLUSTER_ROLE_ACTIVE] = "active",
                                         nullptr};
     OCF_FREE char *lines = must_have(strdup(fact_text(f, "others")));

@@ -28,7 +28,8 @@ has_written() {
 
 # A passive copy has no monitor of the resource db, but the options of its last start show what it was.
 expected_role() {
-    if as_postgres grep -qsF ocf_aws.passive=on "$data/postmaster.opts"; then echo standby; else cluster_role; fi
+    if [ -n "${_follows-}" ]; then echo follower
+    elif as_postgres grep -qsF ocf_aws.passive=on "$data/postmaster.opts"; then echo standby; else cluster_role; fi
 }
 
 # decide_on_record QUESTION END FACT...
@@ -109,6 +110,8 @@ watch_record() {
     # It has missed the record, as it does while the active node has an earlier version.
     if [ "${record%%:*}" = outdated ] && replays_active; then
         store_record ''
+        _follows=yes
         exchange_records "$(wal_end)"
+        _follows=''
     fi
 }
