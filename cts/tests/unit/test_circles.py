@@ -9,10 +9,6 @@ from harness.agent_runner import BUILD
 from lab.state import REPOSITORY
 
 FOLDERS = [REPOSITORY / "common", *sorted({c.parent for c in REPOSITORY.glob("agents/*/*.c")})]
-KNOWN_CIRCLES = [
-    {"common/aws/anonymize.c", "common/aws/call.c", "common/aws/recording.c", "common/aws/sts.c"},
-    {"common/aws/credential_providers.c", "common/aws/credentials.c"},
-]
 
 
 def symbols(sources: list[str], option: str) -> list[tuple[str, str]]:
@@ -58,4 +54,4 @@ def test_circle_through_a_third_file_is_found() -> None:
 def test_files_form_no_circle(folder: Path) -> None:
     uses = uses_in(folder)
     assert uses
-    assert [sorted(circle) for circle in circles(uses) if circle not in KNOWN_CIRCLES] == []
+    assert [sorted(circle) for circle in circles(uses)] == []
