@@ -27,10 +27,10 @@ def lab(agents: Path) -> Iterator[Lab]:
     [
         ("one", ["n2"], False, "n3"),
         ("all", ["n2", "n3"], False, "n3"),
-        ("begun", ["n2"], True, "n2"),
+        ("begun", ["n2"], True, "n3"),
     ],
 )
-def test_denied_node_gives_way_if_that_is_cheap(
+def test_denied_node_lets_the_next_one_try(
     lab: Lab, name: str, denied: list[str], has_data: bool, winner: str
 ) -> None:
     cloud = Ec2(lab)
