@@ -56,13 +56,19 @@ name_unknown_password() {
         --ja "そのパスワードが正しい場合は、先に稼働系ノードでこのコマンドを実行してください。正しくない場合は、ファイルを修正してください。"
 }
 
+# The record of prepare covers the password too. It comes first, because only pgpass shows an interruption.
+use_password() {
+    ! is_prepared_otherwise || record_prepared
+    replace_file "$own/pgpass" "$(pgpass_line)"
+}
+
 update_pgpass() {
     run_alone
     check_settings
     # shellcheck disable=SC2046,SC2086 # lists of addresses
     is_accepted_by $(own_address) $(other_addresses | tr , ' ') $remote || need consent:password name_unknown_password
     begin_changes
-    replace_file "$own/pgpass" "$(pgpass_line)"
+    use_password
     say "this node uses the password in $password_file" --ja "このノードは $password_file のパスワードを使います"
 }
 
@@ -76,7 +82,7 @@ repair_role() {
         is_accepted_by "$(own_address)" || need consent:password name_new_password
     begin_changes
     create_replicator
-    replace_file "$own/pgpass" "$(pgpass_line)"
+    use_password
     said=$(check_role)
     [ "$said" = usable ] || fail "The role replicator is still $said. Check $data/pg_hba.conf." \
         --ja "ロール replicator の状態は変わりません: ${said}。$data/pg_hba.conf を確認してください。"

@@ -7,7 +7,7 @@ import pytest
 from harness import release
 from harness.lab_names import lab_name
 from harness.postgresql_alone import CREATE, Node, inside
-from harness.replicated_postgresql import SCRIPT, SETTINGS, configure
+from harness.replicated_postgresql import PASSWORD_FILE, SCRIPT, SETTINGS, configure
 from harness.steps import steps
 from lab.handle import Lab
 from lab.state import until
@@ -179,6 +179,17 @@ def test_role_that_a_dump_has_changed_is_noticed_and_repaired(nodes):
     assert admits(node, nodes[1])
     node.sh("sed -i /END/d /srv/postgresql/pg_hba.conf")
     assert "lacks the line" in node.refusal(f"{SCRIPT} secure")
+
+
+def test_data_is_accepted_after_a_change_of_the_password(nodes):
+    first, second, *_ = nodes
+    first.sh(FOUND)
+    second.sh(f"{SCRIPT} prepare")
+    for node in (first, second):
+        node.sh(f"echo replaced >{PASSWORD_FILE}")
+        assert "another password" in node.refusal(f"{SCRIPT} prepare")
+        node.sh(f"{SCRIPT} repair")
+        node.sh(f"{SCRIPT} prepare")
 
 
 def test_original_can_have_its_socket_until_the_hand_over(nodes):
