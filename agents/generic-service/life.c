@@ -169,15 +169,24 @@ life_is_own(const struct life *l)
     return l->had_own && !l->had_outside && !l->is_in_engine;
 }
 
+const struct process *
+life_client(const struct life *l)
+{
+    for (size_t i = 0; i < l->n_known; i++) {
+        const struct process *p = &l->known[i].process;
+
+        if (l->known[i].role == ROLE_OLDEST_OWN && process_is_container_client(p)) {
+            return p;
+        }
+    }
+    return nullptr;
+}
+
 bool
 life_shows_engine(const struct life *l)
 {
-    bool has_client = false;
+    bool has_client = life_client(l) != nullptr;
 
-    for (size_t i = 0; i < l->n_known; i++) {
-        has_client = has_client || (l->known[i].role == ROLE_OLDEST_OWN &&
-                                    process_is_container_client(&l->known[i].process));
-    }
     return life_find(l, ROLE_OWN_HOLDER) == nullptr ? has_client || l->has_left_client
                                                     : has_client && l->has_left_client;
 }

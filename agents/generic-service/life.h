@@ -106,6 +106,9 @@ const struct process *life_holder(const struct life *l);
 /*! \brief Whether only other programs listen on the ports of the checks. */
 bool life_has_only_others(const struct life *l);
 
+/*! \brief Return an own client of a container engine that the last look has found, or NULL. */
+const struct process *life_client(const struct life *l);
+
 /*! \brief Whether the last look suggests that the service runs in a container engine. */
 bool life_shows_engine(const struct life *l);
 

@@ -3,7 +3,8 @@
  * Stop the service. Pacemaker fences the node after a failed stop, and starts the service elsewhere
  * after a successful one. The stop succeeds if all of this is true (life.h has the terms):
  *
- * 1. The own processes have ended, unless kill_leftovers is false.
+ * 1. The own processes have ended, unless kill_leftovers is false. The clients of a service in a
+ *    container engine must end in any case, and without SIGKILL.
  * 2. The stop command has succeeded, or the service consisted of own processes that have ended, or
  *    it has never worked here and its start has left no process.
  * 3. The holders of its ports have ended.
@@ -44,6 +45,48 @@ stop_done(struct stop *s)
     life_done(&s->life);
 }
 
+/* Podman has no daemon, so its containers descend from the start and SIGKILL reaches them. */
+static bool
+has_own_containers(const char *mark)
+{
+    OCF_PROCESSES struct process_list all = {};
+
+    if (processes_list(mark, nullptr, &all, nullptr) < 0) {
+        return false;
+    }
+    for (size_t i = 0; i < all.n; i++) {
+        if (all.items[i].is_member && strcmp(all.items[i].name, "conmon") == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A client passes SIGTERM on, and ends with its container. SIGKILL would end only the client. */
+static int
+await_clients(const struct ocf_ctx *ctx, struct stop *s, struct deadline d, struct err *e)
+{
+    for (;;) {
+        const struct process *client = nullptr;
+        int rc = 0;
+
+        TRY(life_look(ctx, s->cgroup, &s->life, e));
+        client = life_client(&s->life);
+        if (client == nullptr) {
+            return 0;
+        }
+        rc = deadline_sleep(d, POLL_MS);
+        if (rc == -ERR_DEADLINE) {
+            (void)err_set(e, ERR_SERVICE, "client %llu (%s) still runs, and so does its container",
+                          (unsigned long long)client->pid, client->name);
+            return err_advise(e, "set a stop command");
+        }
+        if (rc < 0) {
+            return err_of(e, rc);
+        }
+    }
+}
+
 /* The processes of an interrupted check are ended even without kill_leftovers. */
 static int
 end_processes(const struct ocf_ctx *ctx, struct stop *s, struct stop_times until,
@@ -52,17 +95,13 @@ end_processes(const struct ocf_ctx *ctx, struct stop *s, struct stop_times until
     const struct params *p = ctx->params;
     OCF_FREE char *mark = p->kill_leftovers ? processes_mark(ctx->instance, nullptr)
                                             : processes_mark_of_all(ctx->instance, "check");
+    bool have_ended = processes_end(mark, 0, deadline_cap(until.orderly, linger_ms), e) == 0 ||
+                      processes_end(mark, SIGTERM, until.term, e) == 0;
 
-    if (processes_end(mark, 0, deadline_cap(until.orderly, linger_ms), e) == 0 ||
-        processes_end(mark, SIGTERM, until.term, e) == 0) {
-        return 0;
+    if (s->life.is_in_engine && !has_own_containers(mark)) {
+        TRY(await_clients(ctx, s, until.term, e));
     }
-    /* A client passes SIGTERM on, and ends with its container. SIGKILL ends only the client. */
-    if (s->life.is_in_engine && params_stop_does_nothing(p)) {
-        (void)err_set(&s->fault, ERR_SERVICE, "SIGTERM has not ended the container");
-        (void)err_advise(&s->fault, "set a stop command");
-    }
-    return processes_end(mark, SIGKILL, ctx->deadline, e);
+    return have_ended ? 0 : processes_end(mark, SIGKILL, ctx->deadline, e);
 }
 
 /* Whether the result of the checks comes from the service, and not from another program's port. */

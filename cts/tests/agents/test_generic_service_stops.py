@@ -85,6 +85,7 @@ def jobs(machine: Lab) -> Iterator[Runner]:
     runner.clean()
     yield runner
     sh(runner, END)
+    sh(runner, f"for p in $(pgrep -fx '{HOME}/docker 600'); do kill -9 $p || true; done")
 
 
 def bring_up(jobs: Runner, origin: str) -> None:
@@ -287,12 +288,41 @@ def test_client_beside_an_own_listener_counts_if_the_start_has_left_it(jobs: Run
     stop(jobs, FAILED)
 
 
-def test_killing_the_client_does_not_stop_its_container(jobs: Runner) -> None:
-    use_container(jobs, f"(trap '' TERM; exec {HOME}/docker 600) &")
-    jobs.parameters["stop"] = "true"
+# A client whose container ignores SIGTERM.
+STUBBORN = f"(trap '' TERM; exec {HOME}/docker 600) & echo $! >{HOME}/client"
+END_CLIENT = f"kill -9 $(cat {HOME}/client)"
+
+
+@pytest.mark.parametrize(
+    ("start", "more"),
+    [
+        (STUBBORN, {"stop": "true"}),
+        (STUBBORN, {}),
+        (STUBBORN, {"kill_leftovers": "false"}),
+        (f"({STUBBORN}; wait) &", {}),
+    ],
+    ids=["no-command", "kill", "no-signals", "in-a-script"],
+)
+def test_container_runs_as_long_as_its_client(
+    jobs: Runner, start: str, more: dict[str, str]
+) -> None:
+    use_container(jobs, start)
+    jobs.parameters |= {"stop": f"kill $(cat {HOME}/client)", **more}
     bring_up(jobs, "agent")
     enter(jobs, "503")
-    assert "SIGTERM has not ended the container" in stop(jobs, FAILED).reason
+    for _ in range(2):
+        assert "(docker) still runs, and so does its container" in stop(jobs, FAILED).reason
+    jobs.parameters["stop"] = f"{END}; {END_CLIENT}"
+    stop(jobs, OK)
+
+
+def test_container_that_descends_from_the_start_is_killed(jobs: Runner) -> None:
+    sh(jobs, f"cp -f /bin/sleep {HOME}/podman; cp -f /bin/sleep {HOME}/conmon")
+    start = f"trap '' TERM; {HOME}/podman 600 & {HOME}/conmon 600 & {START}"
+    jobs.parameters |= {"start": start, "stop": "true", "check_url": None, "check": f"{ASK} -f"}
+    bring_up(jobs, "agent")
+    assert jobs.stop("n1", timeout_ms=10000, grace_ms=20000).code == OK
+    assert not runs_jobs(jobs)
 
 
 def test_service_that_was_warming_up_before_the_start(jobs: Runner) -> None:
