@@ -38,8 +38,9 @@ def undisturbed(lab: Lab) -> Iterator[None]:
     yield
     assert cib(lab, first).find(".//nvpair[@name='maintenance-mode'][@value='true']") is None
     until(lambda: is_at_rest(lab, first), machines.SETTLE_S, "the monitors to run again", 2)
-    events = (*history.operations(lab), *history.failures(lab), *history.stops(lab, "stopping"))
-    assert [each for each in events if each.t > began] == []
+    assert [each for each in history.operations(lab) if each.t > began] == []
+    assert [each for each in history.failures(lab) if each.t > began] == []
+    assert [each for each in history.stops(lab, "stopping") if each.t > began] == []
     promotions = history.all_active_periods(lab, "promote").values()
     assert [each for periods in promotions for each in periods if each.began > began] == []
 
