@@ -180,7 +180,7 @@ finish(struct operation *op, bool is_resumed)
 {
     const char *resources = nullptr;
     const char *own_maintenance = nullptr;
-    struct outlook next = {};
+    struct outlook next = {.actions = ""};
 
     STEP(operation_look(op));
     resources = pool_format("%s", cib_property(op->o.cib, UPGRADE_RECORD_RESOURCES, ""));
