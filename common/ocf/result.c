@@ -13,7 +13,9 @@ result_exit_code(enum ocf_state v, enum ocf_operation operation, enum ocf_state 
                                  [ON_UNKNOWN_FAIL] = PCMK_OCF_UNKNOWN_ERROR};
     bool recurring = operation == OCF_OP_MONITOR;
 
-    switch (v == OCF_UNKNOWN && !recurring ? local : v) {
+    const enum ocf_state state = v == OCF_UNKNOWN && !recurring ? local : v;
+
+    switch (state) {
     case OCF_ACTIVE:
     case OCF_PROPAGATING:
         return PCMK_OCF_OK;
