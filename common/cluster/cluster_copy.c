@@ -289,7 +289,7 @@ explain(const struct survey *s, const struct copy_node *fact, struct err *e)
                        "%s, the recorded instance of %s, may be in another account", n->instance,
                        n->name);
     }
-    return err_set(e, ERR_CONFLICT, "%s's recorded instance %s is %s", n->name, n->instance,
+    return err_set(e, ERR_CONFLICT, "for %s, the recorded instance %s is %s", n->name, n->instance,
                    fact->life == COPY_RUNNING ? "running" : "not yet stopped");
 }
 

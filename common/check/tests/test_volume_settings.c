@@ -192,10 +192,9 @@ a_check_that_fails_on_a_full_volume_is_reported(void **)
     CLONE("<primitive id='check' type='Filesystem' provider='" provider "'>" PARAMETERS(pairs)     \
               FENCES(level) "</primitive>")
 #define BOUND PAIR("device", "/none/a") PAIR("options", "bind")
-    assert_string_equal(
-        check(BY("heartbeat", BOUND, "20")),
-        "WARNING: check fences a healthy node when the volume of /none/a is full: " MODIFY(
-            "check") "\n");
+    assert_string_equal(check(BY("heartbeat", BOUND, "20")),
+                        "WARNING: check fences a healthy node when the volume of /none/a is full: "
+                        "ocf-aws upgrade\n");
     assert_non_null(strstr(check(DRBD BY("heartbeat", BOUND, "20")), "is full"));
     assert_string_equal(check(BY("ocf-aws", BOUND, "20")), "");
     assert_string_equal(check(BY("heartbeat", PAIR("device", "/dev/sdf"), "10")), "");

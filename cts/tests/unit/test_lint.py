@@ -263,7 +263,7 @@ def test_command_names_file_and_line_and_fails(repository: Path) -> None:
     done = run("lint", repository)
     assert (
         done.stdout
-        == 'common/base/error.c:3: common/base/ must not include "ocf/agent.h", which is in a higher layer\n'
+        == 'common/base/error.c:3: common/base/ must not include "ocf/agent.h"; allowed are base/\n'
     )
     assert done.returncode == 1
 
