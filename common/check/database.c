@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * Ask a replicated PostgreSQL about its commits. The monitors of its agents only read, so they
- * succeed while each commit waits for a standby. Both agents name a standby after its node.
+ * succeed while each commit waits for a standby. All agents name a standby after its node.
  */
 #include "check/database.h"
 
 #include "base/message.h"
 #include "base/program.h"
 #include "check/node_checks.h"
+#include "cluster/known_services.h"
 #include "cluster/resources.h"
 #include "findings/finding_text.h"
 
@@ -51,10 +52,9 @@
 bool
 database_is_known(const struct cib *c, const struct xml_node *resource)
 {
-    if (!resource_is_promotable(resource)) {
-        return !resource_is_cloned(resource) && resource_has_type(c, resource, "pgsql");
-    }
-    return resource_has_type(c, resource, "pgsql") || resource_has_type(c, resource, "pgsqlms");
+    return known_postgresql_agent(c, resource) != POSTGRESQL_NONE &&
+           (resource_is_promotable(resource) ||
+            (!resource_is_cloned(resource) && !known_postgresql_needs_standby(c, resource)));
 }
 
 void
@@ -63,7 +63,7 @@ database_socket_check(const struct cib *c, const struct xml_node *resource, stru
     char path[PATH_MAX];
     struct stat status;
 
-    if ((!resource_has_type(c, resource, "pgsql") && !resource_has_type(c, resource, "pgsqlms")) ||
+    if (known_postgresql_agent(c, resource) == POSTGRESQL_NONE ||
         strcmp(database_host(c, resource), "/tmp") != 0) {
         return;
     }
@@ -134,7 +134,7 @@ check_volumes(const struct cib *c, const struct xml_node *resource, const char *
     ask_program("is-restored", d, line, ret);
     if (strcmp(line, "yes") == 0) {
         FINDING(ret, "database-restored", "resource", resource_id(resource), "node", node, "needed",
-                resource_has_type(c, resource, "pgsqlms") ? "yes" : "");
+                known_postgresql_needs_standby(c, resource) ? "yes" : "");
     }
 }
 
@@ -190,7 +190,7 @@ check_configuration(const struct cib *c, const struct xml_node *resource, const 
     /* The agent pgsql empties the setting itself, and then promotes no standby. */
     if (strstr(buf_str(&answer), "overridden,") != nullptr ||
         (strstr(buf_str(&answer), "asynchronous,") != nullptr &&
-         resource_has_type(c, resource, "pgsqlms"))) {
+         known_postgresql_needs_standby(c, resource))) {
         FINDING(ret, "standby-names-overridden", "resource", id, "database", node);
     }
     if (strstr(buf_str(&answer), "unlimited,") != nullptr) {
@@ -207,10 +207,6 @@ check_replication(const struct cib *c, const struct xml_node *resource, const ch
     OCF_BUF struct buf answer = BUF_INIT(CIB_OUTPUT_MAX);
     struct err e = {};
 
-    /* A passive node of two regions is compared by take-over. */
-    if (has_program(id) && access(PASSIVE, F_OK) != 0) {
-        check_volumes(c, resource, node, d, ret);
-    }
     if (database_query(c, resource, QUERY, d, &answer, &e) < 0) {
         FINDING(ret, "database-not-asked", "resource", id, "error", e.text);
         return;
@@ -251,6 +247,13 @@ may_run_here(const struct cib *c, const struct xml_node *resource)
     return access(path, F_OK) == 0 || errno != ENOENT;
 }
 
+/* A started instance of the native agent may have no server. Its agent publishes the reason. */
+static bool
+is_resting(const struct cib *c, const struct xml_node *resource)
+{
+    return known_postgresql_agent(c, resource) == POSTGRESQL_NATIVE && !may_run_here(c, resource);
+}
+
 void
 database_check(const struct cib *c, const struct xml_node *resource, const char *node,
                const struct findings *before, struct deadline d, struct findings *ret)
@@ -259,6 +262,13 @@ database_check(const struct cib *c, const struct xml_node *resource, const char 
 
     if (resource_is_promotable(resource)) {
         database_timelines_check(&db, ret);
+        /* A passive node of two regions is compared by take-over. */
+        if (has_program(resource_id(resource)) && access(PASSIVE, F_OK) != 0) {
+            check_volumes(c, resource, node, d, ret);
+        }
+        if (is_resting(c, resource)) {
+            return;
+        }
         check_replication(c, resource, node, d, ret);
     } else if (!may_run_here(c, resource)) {
         return;

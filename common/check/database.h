@@ -38,9 +38,6 @@ struct database {
     struct deadline deadline;
 };
 
-/*! \brief Return the host or the directory of the socket that the agent of a resource uses. */
-const char *database_host(const struct cib *c, const struct xml_node *r);
-
 /*! \brief Append the rows of a query, with tabs between the columns. Returns 0 or an error. */
 int database_query(const struct cib *c, const struct xml_node *r, const char *query,
                    struct deadline d, struct buf *ret, struct err *e) OCF_MUST_CHECK;

@@ -2,10 +2,14 @@
 /* Run a query on the PostgreSQL of this node. */
 #include "base/program.h"
 #include "check/database.h"
+#include "check/node_checks.h"
+#include "cluster/known_services.h"
 #include "cluster/resources.h"
 
 #include <limits.h>
 #include <stdio.h>
+
+constexpr int PSQL_NO_CONNECTION = 2;
 
 /*
  * Use the psql beside the server's programs. The parameter `psql` of the agent pgsql may name a
@@ -28,7 +32,11 @@ find_psql(const struct cib *c, const struct xml_node *r, char ret[PATH_MAX])
 const char *
 database_host(const struct cib *c, const struct xml_node *r)
 {
-    const char *usual = resource_has_type(c, r, "pgsqlms") ? "/tmp" : "";
+    static const char *const defaults[] = {[POSTGRESQL_NONE] = "",
+                                           [POSTGRESQL_NATIVE] = "/run/postgresql",
+                                           [POSTGRESQL_PGSQL] = "",
+                                           [POSTGRESQL_PAF] = "/tmp"};
+    const char *usual = defaults[known_postgresql_agent(c, r)];
 
     return resource_parameter(c, r, "pghost", resource_parameter(c, r, "socketdir", usual));
 }
@@ -37,41 +45,61 @@ database_host(const struct cib *c, const struct xml_node *r)
  * Run psql with the parameters and the defaults of the resource's agent. Trust neither the
  * settings, which the owner of a database can change, nor a socket of another user.
  */
-int
-database_query(const struct cib *c, const struct xml_node *r, const char *query, struct deadline d,
-               struct buf *ret, struct err *e)
+static int
+run_psql(const struct cib *c, const struct xml_node *r, const char *connection, const char *query,
+         struct deadline d, struct buf *ret, struct err *e)
 {
     static const char options[] = "PGOPTIONS=-c search_path=pg_catalog,pg_temp"
                                   " -c statement_timeout=0"
                                   " -c default_transaction_isolation=read\\ committed";
-    bool is_paf = resource_has_type(c, r, "pgsqlms");
+    bool is_paf = known_postgresql_agent(c, r) == POSTGRESQL_PAF;
     const char *user = resource_parameter(c, r, is_paf ? "system_user" : "pgdba", "postgres");
     char peer[sizeof("PGREQUIREPEER=") + LOGIN_NAME_MAX];
+    char database[sizeof("PGDATABASE=") + NAME_MAX];
     char psql[PATH_MAX];
-    char beside[sizeof("OCF_RESKEY_pgctl=") + PATH_MAX];
     const char *const argv[] = {"runuser",   "-u",
                                 user,        "--",
                                 "env",       "--chdir=/",
                                 options,     peer,
-                                beside,      psql,
+                                database,    psql,
                                 "-XAtqw",    "--field-separator=\t",
                                 "--host",    database_host(c, r),
                                 "--port",    resource_parameter(c, r, "pgport", "5432"),
-                                "--dbname",  resource_parameter(c, r, "pgdb", "template1"),
+                                "--dbname",  connection,
                                 "--command", query,
                                 nullptr};
-    int rc = 0;
 
     (void)snprintf(peer, sizeof(peer), "PGREQUIREPEER=%s", user);
+    (void)snprintf(database, sizeof(database), "PGDATABASE=%s",
+                   resource_parameter(c, r, "pgdb", "template1"));
     find_psql(c, r, psql);
-    (void)snprintf(beside, sizeof(beside), "OCF_RESKEY_pgctl=%s", psql);
-    /* This wrapper also reaches a database that has no free connection. pgsqlms has it in bindir.
-     */
-    if (!is_paf && psql[0] == '/' && access(DATABASE_PROGRAM "-query", X_OK) == 0) {
-        (void)snprintf(psql, sizeof(psql), DATABASE_PROGRAM "-query");
+    return program_run(argv, nullptr, d, ret, e);
+}
+
+/*
+ * Clients can use up all connections, even those for superusers. A connection for replication can
+ * run SQL too, and counts towards max_wal_senders instead. No node can have the name that it shows.
+ */
+int
+database_query(const struct cib *c, const struct xml_node *r, const char *query, struct deadline d,
+               struct buf *ret, struct err *e)
+{
+    static const char reserve[] = "replication=database application_name=ocf-aws@monitor";
+    const struct deadline limit = cib_deadline(deadline_cap(d, DATABASE_LIMIT_MS));
+    OCF_BUF struct buf first = BUF_INIT(CIB_OUTPUT_MAX);
+    OCF_BUF struct buf second = BUF_INIT(CIB_OUTPUT_MAX);
+    const struct buf *answer = &first;
+    int rc = run_psql(c, r, "replication=false", query, limit, &first, e);
+
+    if (rc == PSQL_NO_CONNECTION && run_psql(c, r, reserve, query, limit, &second, e) == 0) {
+        answer = &second;
+        rc = 0;
     }
-    rc = program_run(argv, nullptr, cib_deadline(deadline_cap(d, DATABASE_LIMIT_MS)), ret, e);
-    return rc > 0 ? err_set(e, ERR_SYSTEM, "psql returned %d: %.200s", rc, buf_str(ret)) : rc;
+    if (rc > 0) {
+        return err_set(e, ERR_SYSTEM, "psql returned %d: %.200s", rc, buf_str(&first));
+    }
+    (void)buf_adds(ret, buf_str(answer));
+    return rc;
 }
 
 bool

@@ -224,7 +224,7 @@ database_state_check(const struct database *db, const struct findings *before, s
         report_rows(db, answer.data, before, ret);
         return true;
     }
-    /* Without postgresql-query, a full database refuses this check too. */
+    /* A full database refuses this check too, if it has no free connection for replication. */
     if (strstr(e.text, "too many clients") != nullptr) {
         FINDING(ret, "database-connections-full", "resource", id);
     }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Report what promotions and rewinds have left in and beside the data directory of this node. */
 #include "check/database.h"
+#include "cluster/known_services.h"
 #include "cluster/resources.h"
 
 #include <fcntl.h>
@@ -44,7 +45,7 @@ database_timelines_check(const struct database *db, struct findings *ret)
 
     if (is_stray(data)) {
         FINDING(ret, "database-stray", "resource", resource_id(db->resource), "node", db->node,
-                "needed", resource_has_type(db->cib, db->resource, "pgsqlms") ? "yes" : "");
+                "needed", known_postgresql_needs_standby(db->cib, db->resource) ? "yes" : "");
     }
     report_saved(db, data, ret);
 }

@@ -48,6 +48,9 @@ void drbd_handler_check(const struct cib *c, const struct xml_node *resource, co
 void fencer_devices_list(const struct cib *c, const char *node, struct deadline d,
                          struct findings *ret);
 
+/*! \brief Return the host or the directory of the socket that the agent of a resource uses. */
+const char *database_host(const struct cib *c, const struct xml_node *r);
+
 /*! \brief Whether database_check() knows the database of a primitive. */
 bool database_is_known(const struct cib *c, const struct xml_node *resource);
 

@@ -130,25 +130,37 @@ add_scripts(const struct cib *c, const struct xml_node *resource, struct finding
     }
 }
 
-/* The agents of ocf-aws check their own files, some of which have secrets. */
+/*
+ * The agents of ocf-aws check their own files, some of which have secrets. The agent postgresql is
+ * in a package of its own, which a node may lack.
+ */
 static void
 add_resource(const struct cib *c, const struct xml_node *resource, struct findings *ret)
 {
     OCF_FREE const struct xml_node **pairs = xml_select_all(resource, "instance_attributes/nvpair");
     const char *root = getenv("OCF_ROOT");
+    bool is_database = known_postgresql_agent(c, resource) == POSTGRESQL_NATIVE;
     char agent[PATH_MAX];
 
     if (resource_is_generic_service(c, resource)) {
         add_scripts(c, resource, ret);
         add_owner(c, resource, ret);
     }
-    if (resource_is_own(c, resource) || strcmp(resource_agent(c, resource, "class"), "ocf") != 0) {
+    if ((resource_is_own(c, resource) && !is_database) ||
+        strcmp(resource_agent(c, resource, "class"), "ocf") != 0) {
         return;
     }
     (void)snprintf(agent, sizeof(agent), "%s/resource.d/%s/%s",
                    root == nullptr ? "/usr/lib/ocf" : root, resource_agent(c, resource, "provider"),
                    resource_agent(c, resource, "type"));
     node_add_file("file", agent, resource_id(resource), ret);
+    if (is_database) {
+        char server[PATH_MAX];
+
+        (void)snprintf(server, sizeof(server), "%s/postgres",
+                       resource_parameter(c, resource, "bindir", ""));
+        node_add_file("file", server, resource_id(resource), ret);
+    }
     for (size_t i = 0; pairs[i] != nullptr; i++) {
         if (is_installed(c, cib_attribute(pairs[i], "name"), cib_attribute(pairs[i], "value"))) {
             node_add_file("file", cib_attribute(pairs[i], "value"), resource_id(resource), ret);

@@ -43,7 +43,7 @@ add_failure(const struct cib *c, const char *node, const struct xml_node *resour
 {
     const char *id = resource_id(resource);
     bool is_start = cib_is(op, "operation", "start") &&
-                    (!resource_is_own(c, resource) || resource_is_generic_service(c, resource)) &&
+                    (!resource_is_own(c, resource) || resource_is_own_server(c, resource)) &&
                     strcmp(resource_agent(c, resource, "class"), "stonith") != 0;
     struct finding *f = is_start ? FINDING(ret, "start-failed") : FINDING(ret, "failed-earlier");
     char digest[REPORT_DIGEST_SIZE];

@@ -9,7 +9,7 @@ static const struct known_service unknown;
 /* The first row that matches a resource counts. */
 static const struct known_service services[] = {
     {.name = "postgresql",
-     .agents = {"pgsql", "pgsqlms"},
+     /* known_postgresql_agent() has its agents. */
      /* PGDG's packages for RHEL have a unit for each version, and Debian one for each database. */
      .units = {"postgresql", "postgresql-[0-9]*", "postgresql@*"},
      .user = {"pgdba", "postgres"},
@@ -51,11 +51,35 @@ static const struct known_service services[] = {
     {.agents = {"tomcat"}, .user = {"tomcat_user", nullptr}},
 };
 
+enum postgresql_agent
+known_postgresql_agent(const struct cib *c, const struct xml_node *resource)
+{
+    if (resource_is_own(c, resource) && resource_has_type(c, resource, "postgresql")) {
+        return POSTGRESQL_NATIVE;
+    }
+    if (resource_has_type(c, resource, "pgsql")) {
+        return POSTGRESQL_PGSQL;
+    }
+    return resource_has_type(c, resource, "pgsqlms") ? POSTGRESQL_PAF : POSTGRESQL_NONE;
+}
+
+bool
+known_postgresql_needs_standby(const struct cib *c, const struct xml_node *resource)
+{
+    enum postgresql_agent agent = known_postgresql_agent(c, resource);
+
+    return agent == POSTGRESQL_PAF ||
+           (agent == POSTGRESQL_NATIVE && resource_is_promotable(resource));
+}
+
 const struct known_service *
 known_service_of(const struct cib *c, const struct xml_node *resource)
 {
     const char *start = resource_parameter(c, resource, "start", "");
 
+    if (known_postgresql_agent(c, resource) != POSTGRESQL_NONE) {
+        return known_service_named("postgresql");
+    }
     for (const struct known_service *s = services; s < services + ARRAY_LEN(services); s++) {
         for (const char *const *agent = s->agents; *agent != nullptr; agent++) {
             if (resource_has_type(c, resource, *agent) &&

@@ -43,6 +43,20 @@ const struct known_service *known_service_of(const struct cib *c, const struct x
 /*! \brief Return the service with a name. That of an unknown name is zeroed, not NULL. */
 const struct known_service *known_service_named(const char *name);
 
+enum postgresql_agent {
+    POSTGRESQL_NONE,
+    POSTGRESQL_NATIVE, /* ocf:aws:postgresql */
+    POSTGRESQL_PGSQL,  /* ocf:heartbeat:pgsql, or its wrapper for two nodes */
+    POSTGRESQL_PAF,    /* pgsqlms */
+};
+
+/*! \brief Return the agent with which a primitive runs PostgreSQL. A unit of systemd has none. */
+enum postgresql_agent known_postgresql_agent(const struct cib *c, const struct xml_node *resource);
+
+/*! \brief Whether a primitive is a PostgreSQL whose agent never lets it commit without a standby.
+ */
+bool known_postgresql_needs_standby(const struct cib *c, const struct xml_node *resource);
+
 /*! \brief Return the value of a parameter for a primitive, or NULL if it has none. */
 const char *known_value(const struct cib *c, const struct xml_node *resource,
                         const struct known_parameter *parameter);

@@ -55,11 +55,17 @@ resource_is_generic_service(const struct cib *c, const struct xml_node *resource
 }
 
 bool
+resource_is_own_server(const struct cib *c, const struct xml_node *resource)
+{
+    return resource_is_generic_service(c, resource) ||
+           (resource_is_own(c, resource) && resource_has_type(c, resource, "postgresql"));
+}
+
+bool
 resource_is_address(const struct cib *c, const struct xml_node *resource)
 {
     return resource_is_own(c, resource) && !resource_has_type(c, resource, "instance-health") &&
-           !resource_has_type(c, resource, "ipsec-tunnel") &&
-           !resource_is_generic_service(c, resource);
+           !resource_has_type(c, resource, "ipsec-tunnel") && !resource_is_own_server(c, resource);
 }
 
 bool

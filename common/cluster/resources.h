@@ -31,6 +31,9 @@ bool resource_is_own(const struct cib *c, const struct xml_node *resource);
 /*! \brief Whether a primitive is of ocf-aws and runs a service of the user. */
 bool resource_is_generic_service(const struct cib *c, const struct xml_node *resource);
 
+/*! \brief Whether a primitive is of ocf-aws and runs a server: generic-service or postgresql. */
+bool resource_is_own_server(const struct cib *c, const struct xml_node *resource);
+
 /*! \brief Whether a primitive is of ocf-aws and leads clients to the active node. */
 bool resource_is_address(const struct cib *c, const struct xml_node *resource);
 

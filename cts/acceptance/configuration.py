@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from typing import Any
 
 _DEFAULT_TIMEOUT = "20s"
+_SERVERS = ("generic-service", "postgresql")
 _UNITS_S = {"": 1, "ms": 0.001, "msec": 0.001, "s": 1, "sec": 1, "m": 60, "min": 60}
 _UNITS_S |= {"us": 1e-6, "usec": 1e-6, "h": 3600, "hr": 3600, "d": 86400}
 
@@ -31,7 +32,7 @@ class Resource:
     id: str
     standard: str  # such as ocf or systemd
     agent: str  # the type alone, such as route-table-vip
-    is_ours: bool  # of ocf-aws; generic-service counts as the server of another agent
+    is_ours: bool  # of ocf-aws; one of _SERVERS counts as the server of another agent
     is_fence_device: bool
     is_cloned: bool
     parents: list[str]  # its group and its clone
@@ -152,7 +153,7 @@ class Configuration:
             id=element.attrib["id"],
             standard=element.get("class", ""),
             agent=element.get("type", ""),
-            is_ours=element.get("provider") == "aws" and element.get("type") != "generic-service",
+            is_ours=element.get("provider") == "aws" and element.get("type") not in _SERVERS,
             is_fence_device=element.get("class") == "stonith",
             is_cloned=any(parent.tag in ("clone", "master", "bundle") for parent in parents),
             parents=[parent.attrib["id"] for parent in parents[:-1]],

@@ -9,7 +9,7 @@ from truth.node_faults import WEB
 # $top is the group or clone of the service, and $vip its route-table-vip.
 _IDS = """
 id_of() { cibadmin --query --xpath "$1" | sed -n '1s/.* id="\\([^"]*\\)".*/\\1/p'; }
-top=$(id_of "//resources/*[primitive[@type='generic-service' or @type='nginx' or @type='pgsql']]")
+top=$(id_of "//resources/*[primitive[@type='generic-service' or @type='nginx' or @type='pgsql' or @type='postgresql']]")
 vip=$(id_of "//primitive[@type='route-table-vip']")
 """
 

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The commands for the replicated data of this node. They find its kind, and call its program. */
+#include "check/node_checks.h"
 #include "cli/commands.h"
+#include "cluster/known_services.h"
 #include "cluster/resources.h"
 #include "data/data_program.h"
 #include "operate/move.h"
@@ -41,7 +43,7 @@ describe(const struct cib *c, const struct service *s, struct data *ret)
 
     for (size_t i = 0; i < s->n_members; i++) {
         const struct xml_node *r = s->members[i];
-        bool is_pgsql = resource_has_type(c, r, "pgsql");
+        bool is_postgresql = known_postgresql_agent(c, r) != POSTGRESQL_NONE;
 
         if (resource_has_type(c, r, "drbd")) {
             ret->disk = parameter(c, r, "drbd_resource", "");
@@ -50,8 +52,8 @@ describe(const struct cib *c, const struct service *s, struct data *ret)
                 return true;
             }
         } else if (cib_is(r, "id", "db") && resource_is_promotable(r)) {
-            ret->is_database = is_pgsql || resource_has_type(c, r, "pgsqlms");
-        } else if (is_pgsql && strcmp(parameter(c, r, "socketdir", ""), SOCKETS) == 0) {
+            ret->is_database = is_postgresql;
+        } else if (is_postgresql && strcmp(database_host(c, r), SOCKETS) == 0) {
             ret->port = parameter(c, r, "pgport", "5432");
         }
     }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* `ocf-aws drain` and `undrain`: take a node out for patching, and bring it back. */
 #include "cli/commands.h"
+#include "cluster/known_services.h"
 #include "operate/local_cluster.h"
 #include "operate/move.h"
 #include "verdict/rules.h"
@@ -111,13 +112,24 @@ require_votes(struct operation *op, const char *node)
                : STATUS_OK;
 }
 
+static bool
+needs_standby(const struct operation *op, const struct service *s)
+{
+    for (size_t i = 0; i < s->n_members; i++) {
+        if (known_postgresql_needs_standby(op->o.cib, s->members[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static enum status
 require_other_nodes(struct operation *op, const struct service *s, const char *node)
 {
     const struct standby *own = service_standby(s, node);
     bool is_active = strcmp(s->active, node) == 0;
     /* The commits of three databases wait for a standby. */
-    size_t n_needed = service_member_of_type(op->o.cib, s, "pgsqlms") != nullptr ? 2 : 1;
+    size_t n_needed = needs_standby(op, s) ? 2 : 1;
     size_t n_left = s->state == SERVICE_RUNNING && !is_active && s->clients != CLIENTS_LOST &&
                     s->clients != CLIENTS_SOME_LOST;
 

@@ -3,6 +3,7 @@
 #include "operate/move.h"
 
 #include "cluster/failed_operation.h"
+#include "cluster/known_services.h"
 #include "cluster/resources.h"
 #include "history/history.h"
 #include "operate/stopwatch.h"
@@ -137,7 +138,7 @@ move_await_arrival(struct operation *op, const struct move *m, const struct cib 
 
 /*
  * Name the members that may give up on the target and return without AWS, from \p first on. A
- * database with streaming replication has none: its former node catches up through the address.
+ * database that pgsql or PAF replicates has none: its former node catches up through the address.
  */
 static enum status
 mark_returnable(struct operation *op, const struct move *m, size_t first)
@@ -149,9 +150,10 @@ mark_returnable(struct operation *op, const struct move *m, size_t first)
     STEP(operation_service(op, m->service, &s));
     for (size_t i = 0; i < s->n_members; i++) {
         const struct xml_node *member = s->members[i];
+        enum postgresql_agent agent = known_postgresql_agent(op->o.cib, member);
 
-        if (resource_is_promotable(member) && (resource_has_type(op->o.cib, member, "pgsql") ||
-                                               resource_has_type(op->o.cib, member, "pgsqlms"))) {
+        if (resource_is_promotable(member) &&
+            (agent == POSTGRESQL_PGSQL || agent == POSTGRESQL_PAF)) {
             return STATUS_OK;
         }
         ids = i < first ? ids : pool_add_word(ids, resource_id(member));

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Find the constraints for a move, and let the scheduler try them on a copy of the CIB. */
 #include "base/array.h"
+#include "cluster/known_services.h"
 #include "cluster/resources.h"
 #include "operate/move.h"
 
@@ -21,7 +22,8 @@ constrain(const struct cib *c, const struct xml_node *member, enum move_means me
         .promoted =
             resource_is_promotable(member) ? pool_format("%s", resource_id(member)) : nullptr};
     /* The agent pgsql stops a database to demote it, which Pacemaker would take for a failure. */
-    bool must_stop = onward.promoted != nullptr && resource_has_type(c, member, "pgsql");
+    bool must_stop =
+        onward.promoted != nullptr && known_postgresql_agent(c, member) == POSTGRESQL_PGSQL;
     const struct lease_constraint behind = {
         .resource = top, .node = m->from, .score = must_stop ? "-INFINITY" : RETURN_SCORE};
 

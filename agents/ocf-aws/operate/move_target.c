@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Decide whether a service may be moved now, and to which node. */
 #include "base/text.h"
+#include "cluster/known_services.h"
 #include "cluster/resources.h"
 #include "operate/move.h"
 
@@ -186,7 +187,8 @@ move_choose(struct operation *op, const struct service *s, const char *wanted, b
     STEP(require_quick_stop(op, s));
     /* Version 0.3.0 reports no answers, and its demoted database would not start again. */
     if (report != nullptr && report_find(report, PART_ANSWER, s->id) == nullptr &&
-        resource_is_promotable(s->main) && resource_has_type(op->o.cib, s->main, "pgsql")) {
+        resource_is_promotable(s->main) &&
+        known_postgresql_agent(op->o.cib, s->main) == POSTGRESQL_PGSQL) {
         return GIVE_UP(op, "first upgrade ocf-aws on %s; services keep running meanwhile",
                        "先に %s の ocf-aws を更新してください。更新中もサービスは停止しません",
                        s->active);

@@ -58,9 +58,9 @@ static bool
 is_of_own_agent(const char *line)
 {
     static const char *const agents[] = {
-        " elastic-ip(",   " fence_ec2_instance",  " generic-service(", " instance-health(",
-        " ipsec-tunnel(", " nlb-health-probe(",   " route-table-vip(", " route53-record(",
-        " secondary-ip(", " transit-gateway-vip("};
+        " elastic-ip(",     " fence_ec2_instance", " generic-service(",    " instance-health(",
+        " ipsec-tunnel(",   " nlb-health-probe(",  " postgresql(",         " route-table-vip(",
+        " route53-record(", " secondary-ip(",      " transit-gateway-vip("};
     const char *message = strchr(line, '[');
 
     for (size_t i = 0; message != nullptr && i < ARRAY_LEN(agents); i++) {

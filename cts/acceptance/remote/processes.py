@@ -26,7 +26,7 @@ def _nginx_pid_file(parameters: Dict[str, str]) -> str:
 
 def _pid_file(resource: Resource) -> str:
     agent, parameters = resource["agent"], resource["parameters"]
-    if agent in ("pgsql", "pgsqlms"):
+    if agent in ("pgsql", "pgsqlms", "postgresql") and resource["standard"] == "ocf":
         data = parameters.get("datadir") or parameters.get("pgdata", "/var/lib/pgsql/data")
         return data + "/postmaster.pid"
     if agent == "nginx":
