@@ -52,8 +52,8 @@ make check-slow   run all other tests in the lab, for hours; it resumes (root)
 make lint         check style, types and layers, and run the static analysers
 make generated    rewrite the generated pages, tables, pictures and expected outputs
 make install      install everything; DESTDIR, PREFIX and OCF_ROOT are honoured
-make deb          build the Debian package in build/packages
-make rpm          build the RPM in build/packages
+make deb          build the Debian packages in build/packages
+make rpm          build the RPMs in build/packages
 make clean        remove build/
 
 Further tests and benchmarks: docs/develop/testing.md. Releases: docs/develop/releases.md.

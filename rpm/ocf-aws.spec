@@ -33,6 +33,7 @@ BuildRequires:  pkgconfig(json-c) >= 0.13
 BuildRequires:  pkgconfig(libcrypto)
 BuildRequires:  pkgconfig(libcurl) >= 7.66
 BuildRequires:  pkgconfig(libmnl)
+BuildRequires:  pkgconfig(libpq)
 BuildRequires:  pkgconfig(libqb)
 BuildRequires:  pkgconfig(libxml-2.0)
 BuildRequires:  pkgconfig(pacemaker) >= 2.1
@@ -63,6 +64,15 @@ stops lost EC2 instances, and a command shows whether a failover would work.
 One agent runs a service of your own, from a systemd unit or from scripts.
 All are native programs and need no AWS CLI.
 
+%package postgresql
+Summary:        OCF resource agent for PostgreSQL in Pacemaker clusters on AWS
+Requires:       %{name}%{?_isa} = %{version}-%{release}
+
+%description postgresql
+The resource agent ocf:aws:postgresql runs a PostgreSQL database on a
+replicated disk, or with streaming replication as a promotable clone.
+It is a package of its own because it needs libpq.
+
 %prep
 %autosetup
 
@@ -90,6 +100,10 @@ if [ -d /run/systemd/system ]; then
     timeout 10 attrd_updater --private --name aws-version --update "$(ocf-aws --version)" >/dev/null 2>&1 || :
 fi
 
+%post postgresql -f debian/ocf-aws-postgresql.postinst
+
+%preun postgresql -f debian/ocf-aws-postgresql.prerm
+
 %files
 %license COPYING
 %doc %{_docdir}/%{name}
@@ -112,6 +126,14 @@ fi
 %dir %{_datadir}/bash-completion
 %dir %{_datadir}/bash-completion/completions
 %{_datadir}/bash-completion/completions/ocf-aws
+%exclude %{_prefix}/lib/ocf/resource.d/aws/postgresql
+%exclude %{_mandir}/man7/ocf_aws_postgresql.7*
+%exclude %{_mandir}/ja/man7/ocf_aws_postgresql.7*
+
+%files postgresql
+%{_prefix}/lib/ocf/resource.d/aws/postgresql
+%{_mandir}/man7/ocf_aws_postgresql.7*
+%lang(ja) %{_mandir}/ja/man7/ocf_aws_postgresql.7*
 
 %changelog
 * Sat Jan 02 2027 ocf-aws maintainers - 0.4.0-1

@@ -4,6 +4,7 @@
 import subprocess
 from pathlib import Path
 
+from lab.machines import set_up
 from lab.state import REPOSITORY, LabError
 
 PACKAGES = REPOSITORY / "build" / "packages"
@@ -26,9 +27,10 @@ def as_build(root: Path) -> Path:
 
 
 def of_deb(root: Path) -> Path:
-    """Unpack the package of `make deb` into a directory. Return the `agents` for a lab."""
+    """Unpack the packages of `make deb` into a directory. Return the `agents` for a lab."""
     found = list(PACKAGES.glob("ocf-aws_*.deb"))
     if len(found) != 1:
         raise LabError(f"{PACKAGES} has {len(found)} packages instead of one; run 'make deb'")
-    subprocess.run(["dpkg-deb", "--extract", found[0], root], check=True)
+    for package in set_up.with_agent_of_postgresql(found[0]):
+        subprocess.run(["dpkg-deb", "--extract", package, root], check=True)
     return as_build(root)

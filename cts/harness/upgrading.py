@@ -9,6 +9,7 @@ from pathlib import Path
 
 from lab import history
 from lab.handle import Lab
+from lab.machines import set_up
 from lab.state import until
 
 from harness import machines
@@ -46,8 +47,11 @@ def undisturbed(lab: Lab) -> Iterator[None]:
 
 
 def install(lab: Lab, package: Path, node: str) -> None:
-    machines.copy(lab, package, node, PACKAGE)
-    machines.run(lab, f"{machines.APT} {PACKAGE}; sync", node)
+    """Install a package of ocf-aws, with ocf-aws-postgresql if that release has one."""
+    copies = {f"/tmp/{each.name}": each for each in set_up.with_agent_of_postgresql(package)}
+    for path, each in copies.items():
+        machines.copy(lab, each, node, path)
+    machines.run(lab, f"{machines.APT} {' '.join(copies)}; sync", node)
 
 
 def in_maintenance(lab: Lab, package: Path, blocks: list[str]) -> None:
@@ -65,7 +69,10 @@ def assert_disk_is_current(lab: Lab, prefix: str) -> None:
     """Compare a converted PostgreSQL on the disk db with what `setup` writes today."""
     now = cib(lab, "n1")
     assert now.find(f".//primitive[@id='{prefix}drbd'][@provider='ocf-aws']") is not None
-    assert now.find(".//nvpair[@value='/usr/libexec/ocf-aws/postgresql-query']") is not None
+    database = now.find(f".//primitive[@id='{prefix}postgres'][@provider='aws']")
+    assert database is not None
+    names = {pair.get("name") for pair in database.iterfind("instance_attributes/nvpair")}
+    assert names - {"pgport"} == {"bindir", "pgdata", "socketdir", "logfile"}
     for node in lab.topology.nodes:
         assert "ocf-aws/drbd-fence-peer /" in lab.exec(node, "drbdadm", "dump", "db").stdout
     add_node = """cibadmin --query >/tmp/cib; export CIB_file=/tmp/cib

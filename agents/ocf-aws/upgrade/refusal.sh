@@ -13,6 +13,8 @@ NO_MATCH=105
 
 root=${DPKG_ROOT-}
 saved=$root/var/lib/pacemaker/cib/cib.xml
+# A further package that the conversion needs.
+also=''
 
 # say ENGLISH JAPANESE
 say() {
@@ -22,11 +24,11 @@ say() {
 refuse() {
     say "No file was changed. To upgrade while the services run:
   1. With the cluster started on all nodes, run: crm_attribute --name maintenance-mode --update true
-  2. Install this package on all nodes.
+  2. Install this package${also:+ and $also} on all nodes.
   3. Run: ocf-aws upgrade
   4. Run: crm_attribute --name maintenance-mode --delete" "ファイルは変更していません。サービスを止めずにアップグレードする手順:
   1. 全ノードでクラスターを起動した状態で実行します: crm_attribute --name maintenance-mode --update true
-  2. 全ノードにこのパッケージをインストールします。
+  2. 全ノードにこのパッケージ${also:+と $also }をインストールします。
   3. 実行します: ocf-aws upgrade
   4. 実行します: crm_attribute --name maintenance-mode --delete"
     exit 1
@@ -93,6 +95,7 @@ for id in $(attribute 'primitive|alert' id); do
         say "ocf-aws: this package removes $path, which $id still uses." \
             "ocf-aws: このパッケージは $path を削除しますが、$id がまだ使っています。"
         is_used=yes
+        case $(attribute 'primitive|template' type) in pgsql | pgsqlms) also=ocf-aws-postgresql ;; esac
     done
 done
 [ "$is_used" = no ] || refuse

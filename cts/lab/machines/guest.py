@@ -14,8 +14,8 @@ from lab.state import CLEAN_ENV, State
 # The files in directory(). IMAGE is a symbolic link to a root disk, and ROOT has the changes to it.
 IMAGE, ROOT, DATA, SEED, CONNECTION = "image", "root", "data", "seed.tar", "ssh"
 KERNEL_NAME = "linux"
-# The machine's path of the package of ocf-aws.
-PACKAGE = "/var/cache/ocf-aws.deb"
+# The machine's directory with the packages of ocf-aws.
+PACKAGES = "/var/cache/ocf-aws-packages"
 
 
 def directory(state: State, name: str) -> Path:

@@ -53,14 +53,14 @@ def volume_id(name: str) -> str:
     return volume_ids.first(name, volume.DATA)
 
 
-def prepare_node(state: State, name: str, disk: Path, package: Path) -> None:
+def prepare_node(state: State, name: str, disk: Path, packages: list[Path]) -> None:
     """Make a member a machine. It gets the files that the lab has written for it by now."""
     own = state.node(name)
     hosts = (own / "hosts").read_text().splitlines(keepends=True)
     contents = {
         "etc/hosts": "".join(line for line in hosts if ":" not in line).encode(),
         "etc/hostname": (own / "hostname").read_bytes(),
-        guest.PACKAGE.lstrip("/"): package.read_bytes(),
+        **{f"{guest.PACKAGES[1:]}/{n}.deb": each.read_bytes() for n, each in enumerate(packages)},
     }
     for source, target in (
         ("etc-corosync", "etc/corosync"),

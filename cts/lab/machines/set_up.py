@@ -33,6 +33,12 @@ def built_package() -> Path:
     return found[-1]
 
 
+def with_agent_of_postgresql(package: Path) -> list[Path]:
+    """Return a package of ocf-aws, and ocf-aws-postgresql of that version if it lies beside it."""
+    beside = package.with_name(package.name.replace("ocf-aws_", "ocf-aws-postgresql_"))
+    return [package, beside] if beside != package and beside.exists() else [package]
+
+
 def add(document: dict[str, Any], clients: Collection[str], package: Path | None) -> None:
     """Make the nodes of a lab.json and some clients machines. Raises LabError if they cannot be."""
     for key, option in _FOR_NAMESPACES.items():
@@ -66,12 +72,13 @@ def prepare(
         if "stack" in document:
             seed.prepare_instance(state, topology, name, built / image.EC2_DISK)
         else:
-            seed.prepare_node(state, name, built / image.NODE_DISK, Path(document["package"]))
+            packages = with_agent_of_postgresql(Path(document["package"]))
+            seed.prepare_node(state, name, built / image.NODE_DISK, packages)
 
 
 def install(state: State, topology: Topology, names: Collection[str], with_cluster: bool) -> None:
     """Wait until machines have booted; install ocf-aws on the nodes, and start their cluster."""
-    script = f"dpkg --install {guest.PACKAGE}\n"
+    script = f"dpkg --install {guest.PACKAGES}/*.deb\n"
     if with_cluster:
         units = "corosync corosync-qdevice" if topology.quorum_device else "corosync"
         script += f"systemctl enable --now {units}\n"

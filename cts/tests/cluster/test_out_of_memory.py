@@ -22,7 +22,7 @@ UPGRADE = f"""
 rm -rf /usr/lib/systemd/system/pacemaker.service.d
 systemctl daemon-reload
 systemctl show --property=OOMPolicy pacemaker | grep -x OOMPolicy=stop
-dpkg --install {guest.PACKAGE}
+dpkg --install {guest.PACKAGES}/*.deb
 """
 
 

@@ -19,6 +19,7 @@ PACKAGES = [
     "libcurl4-openssl-dev",
     "libjson-c-dev",
     "libmnl-dev",
+    "libpq-dev",
     "libqb-dev",
     "libssl-dev",
     "libxml2-dev",
