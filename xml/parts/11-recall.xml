@@ -6,6 +6,7 @@
   <recall name="service" from="{prefix}tunnel" type="ipsec-tunnel" value="vpn" if="!has_own_group"/>
   <recall name="service" from="{prefix}service" type="generic-service" value="scripts"/>
   <recall name="service" from="{prefix}service" type="nginx" value="nginx"/>
+  <recall name="service" from="{prefix}postgres" type="postgresql" value="postgresql"/>
   <recall name="service" from="{prefix}postgres" type="pgsql" value="postgresql"/>
   <recall name="service" from="{prefix}mariadb" type="mysql" value="mariadb"/>
   <recall name="service" from="{prefix}server" type="nfsserver" value="nfs"/>
@@ -45,7 +46,7 @@
   <recall name="nginx_config" from="{prefix}service" param="configfile"/>
   <recall name="port" from="{prefix}postgres" param="pgport" if="service=postgresql data=disk"/>
   <recall name="port" from="{prefix}samba" param="check_port" if="service=samba"/>
-  <recall name="programs" from="{prefix}postgres" param="pgctl" suffix="/pg_ctl" if="data=disk"/>
+  <recall name="programs" from="{prefix}postgres" param="bindir" if="data=disk"/>
   <recall name="programs" from="db" param="pgctl" suffix="/pg_ctl" if="data=replication node_count=2"/>
   <recall name="clients" from="{prefix}export" param="clientspec" if="service=nfs"/>
   <recall name="sid" from="{prefix}topology" param="SID"/>

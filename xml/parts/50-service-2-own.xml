@@ -15,7 +15,7 @@
     en="With --ready COMMAND, ocf-aws check also runs your own test of whether a standby could start the service."
     ja="--ready COMMAND を指定すると、待機系でサービスを起動できるかどうかを、ocf-aws check がそのコマンドでも確認します。"/>
   <add name="packages" value="containerd docker moby podman"/>
-  <set name="other_database" cib="resources//primitive[@type='pgsql' or @type='pgsqlms' or @type='mysql']"/>
+  <set name="other_database" cib="resources//primitive[@type='pgsql' or @type='pgsqlms' or @provider='aws' and @type='postgresql' or @type='mysql']"/>
   <notice if="other_database !installed"
     en="If {name} cannot start without the database of this cluster, add the order in docs/set-up/service.md after cluster.sh."
     ja="{name} の起動にこのクラスターのデータベースが必要な場合は、cluster.sh の実行後に docs/ja/set-up/service.md の順序制約を追加してください。"/>

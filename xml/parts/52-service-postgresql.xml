@@ -5,6 +5,9 @@
     ja="PostgreSQL が見つかりません。インストールするか、pg_ctl のあるディレクトリを指定してください。"/>
   <add name="packages" value="postgresql"/>
   <set name="programs" directory-of="/usr/lib/postgresql/*/bin/pg_ctl /usr/pgsql-*/bin/pg_ctl /usr/lib/postgresql*/bin/pg_ctl /usr/bin/pg_ctl"/>
+  <set name="former_agent" cib="resources/group/primitive[@id='{prefix}postgres'][@type='pgsql']" if="installed"/>
+  <refuse if="former_agent" en="The database {former_agent} still has the agent ocf:heartbeat:pgsql; first run ocf-aws upgrade, which converts it without a restart."
+    ja="データベース {former_agent} はまだ ocf:heartbeat:pgsql を使っています。先に ocf-aws upgrade を実行してください。再起動せずに変換されます。"/>
   <set name="needs_data" value="yes"/>
   <set name="data" value="disk"/>
   <set name="data" value="replication" if="node_count=3 !disk"/>
@@ -18,7 +21,7 @@
   <set name="formerly_admitted" value="{was.admitted}"/>
   <set name="address_rank" value="70"/>
   <set name="moves_beside" value="yes" if="data=disk"/>
-  <set name="used_ports" cib="resources//primitive[@type='pgsql' or @type='pgsqlms'][@id!='{prefix}postgres'][not(*/nvpair[@name='pgport'])]"/>
+  <set name="used_ports" cib="resources//primitive[@type='pgsql' or @type='pgsqlms' or @provider='aws' and @type='postgresql'][@id!='{prefix}postgres'][not(*/nvpair[@name='pgport'])]"/>
   <refuse if="data=disk used_ports port=5432" en="The database {used_ports} has port 5432 already; give another --port."
     ja="ポート 5432 は、データベース {used_ports} が使用しています。--port で別のポートを指定してください。"/>
   <notice if="import" en="The database keeps its rules in pg_hba.conf. Only if it has none for other machines does it get one for {clients}."
@@ -29,23 +32,15 @@
   <add name="labels" if="data=replication"
     value="postgresql_db_t={volume}/postgresql postgresql_db_t=/srv/postgresql-node postgresql_db_t=/srv/postgresql-state"/>
   <add name="restarted" value="{prefix}postgres" if="data=disk"/>
-  <set name="psql" value="/usr/libexec/ocf-aws/postgresql-query"/>
-  <!-- Version 0.3.0 has named the real psql, which must follow the other programs. -->
-  <set name="present_psql" cib="resources//primitive[@id='{prefix}postgres']/*/nvpair[@name='psql']"/>
-  <set name="psql" value="{programs}/psql" if="present_psql={was.programs}/psql"/>
-  <resource id="{prefix}postgres" agent="ocf:heartbeat:pgsql" group="{group}" if="data=disk"
+  <resource id="{prefix}postgres" agent="ocf:aws:postgresql" group="{group}" if="data=disk"
     en="PostgreSQL runs on the active node only, and knows nothing of the replication."
     ja="PostgreSQL は稼働系ノードだけで動作し、レプリケーションを意識しない。">
-    <param name="pgctl" value="{programs}/pg_ctl" own="yes"
+    <param name="bindir" value="{programs}" own="yes"
       en="The paths of PostgreSQL."
       ja="PostgreSQL のパス。"/>
     <param name="pgdata" value="{directory}/postgresql" own="yes"/>
     <param name="socketdir" value="{sockets}"/>
-    <param name="start_opt" value="-k {sockets}" if="!example"/>
     <param name="logfile" value="/var/log/postgresql/{name}.log"/>
-    <param name="psql" value="{psql}"
-      en="With the real `psql`, the monitor fails when clients have used up all connections."
-      ja="本来の `psql` では、クライアントが接続を使い切ると監視が失敗する。"/>
     <param name="pgport" value="{port}" if="!port=5432" en="The port of the database." ja="データベースのポート。"/>
     <op name="start" timeout="600s"
       en="After a failover the start includes a crash recovery."

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
+need /usr/lib/ocf/resource.d/aws/postgresql ocf-aws-postgresql
 pg_data=$directory/postgresql
 [ -z "$must_copy" ] || /usr/libexec/ocf-aws/postgresql can-import "$programs" "$import" "$clients"
 # A database of an earlier version keeps its socket in /tmp.
