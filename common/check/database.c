@@ -50,6 +50,12 @@
     "FROM pg_settings WHERE name = 'synchronous_standby_names'"
 
 bool
+database_has_own_agent()
+{
+    return access("/usr/lib/ocf/resource.d/aws/postgresql", X_OK) == 0;
+}
+
+bool
 database_is_known(const struct cib *c, const struct xml_node *resource)
 {
     return known_postgresql_agent(c, resource) != POSTGRESQL_NONE &&

@@ -51,6 +51,9 @@ void fencer_devices_list(const struct cib *c, const char *node, struct deadline 
 /*! \brief Return the host or the directory of the socket that the agent of a resource uses. */
 const char *database_host(const struct cib *c, const struct xml_node *r);
 
+/*! \brief Whether this node has the agent ocf:aws:postgresql, which is a package of its own. */
+bool database_has_own_agent(void);
+
 /*! \brief Whether database_check() knows the database of a primitive. */
 bool database_is_known(const struct cib *c, const struct xml_node *resource);
 

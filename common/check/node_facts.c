@@ -171,6 +171,15 @@ add_resource(const struct cib *c, const struct xml_node *resource, struct findin
     }
 }
 
+/* `ocf-aws upgrade` reads this fact before it gives a database that agent. */
+static void
+add_database_agent(const struct cib *c, const struct xml_node *resource, struct findings *ret)
+{
+    if (known_postgresql_agent(c, resource) != POSTGRESQL_NONE && database_has_own_agent()) {
+        add_fact("database-agent", "postgresql", "", resource_id(resource), ret);
+    }
+}
+
 static void
 add_pacemaker(struct deadline d, struct findings *ret)
 {
@@ -200,6 +209,7 @@ node_check(const struct cib *c, struct deadline d, struct findings *ret)
         add_resource(c, all[i], ret);
         system_services_check(c, all[i], "", ret);
         database_socket_check(c, all[i], ret);
+        add_database_agent(c, all[i], ret);
         script_copies_check(c, all[i], ret);
         database_programs_check(all[i], d, ret);
         hana_hook_check(c, all[i], d, ret);

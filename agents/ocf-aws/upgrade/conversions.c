@@ -2,6 +2,7 @@
 /* The table of the conversions, with those that only set a value. */
 #include "upgrade/conversions.h"
 
+#include "upgrade/database.h"
 #include "upgrade/disk.h"
 #include "upgrade/patch.h"
 
@@ -27,13 +28,6 @@ watch_workers(struct operation *, const struct outdated *x, struct xml_document 
     patch_setting(patch, x->resource, "instance_attributes", "external_monitor30_cmd",
                   PROGRAMS "nginx-accepts");
     patch_setting(patch, x->element, "instance_attributes", "OCF_CHECK_LEVEL", "30");
-    return STATUS_OK;
-}
-
-static enum status
-use_own_query(struct operation *, const struct outdated *x, struct xml_document *patch)
-{
-    xml_set_attribute(patch_place(patch, x->element), "value", PROGRAMS "postgresql-query");
     return STATUS_OK;
 }
 
@@ -68,11 +62,12 @@ const struct conversion conversions[N_OUTDATED] = {
              "nginx のワーカーのハングを監視で検知する"},
             .edit = watch_workers,
         },
-    [OUTDATED_DATABASE_QUERY] =
+    [OUTDATED_DATABASE_ON_DISK] =
         {
-            {"let the monitor pass while clients use all connections of the database",
-             "クライアントがデータベースの接続を使い切っても、監視が失敗しないようにする"},
-            .edit = use_own_query,
+            {"use ocf:aws:postgresql, so that a wrong setting or a slow stop fences no node",
+             "設定の誤りや停止の遅れでフェンシングしないよう、ocf:aws:postgresql を使う"},
+            .edit = database_use_own_agent,
+            .needs_database_agent = true,
         },
     [OUTDATED_DISK_HANDLER] =
         {

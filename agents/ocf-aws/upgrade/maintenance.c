@@ -175,6 +175,17 @@ remove_record(struct operation *op, const char *own_maintenance)
     return operation_expect(op, lease_delete(&op->lease, path, &e), &e);
 }
 
+/* Remove the elements that patch_remove() has listed. */
+static enum status
+remove_obsolete(struct operation *op)
+{
+    const char *path = "*//*[@id = /cib/configuration/crm_config/*[@id='" UPGRADE_RECORD "']"
+                       "/*[starts-with(@name, '" UPGRADE_RECORD_REMOVAL "')]/@value]";
+    struct err e = {};
+
+    return operation_expect(op, lease_delete(&op->lease, path, &e), &e);
+}
+
 static enum status
 finish(struct operation *op, bool is_resumed)
 {
@@ -182,6 +193,7 @@ finish(struct operation *op, bool is_resumed)
     const char *own_maintenance = nullptr;
     struct outlook next = {.actions = ""};
 
+    STEP(remove_obsolete(op));
     STEP(operation_look(op));
     resources = pool_format("%s", cib_property(op->o.cib, UPGRADE_RECORD_RESOURCES, ""));
     own_maintenance = pool_format("%s", cib_property(op->o.cib, RECORD_MAINTENANCE, ""));

@@ -4,6 +4,7 @@
 
 #include "cli/pool.h"
 #include "cluster/cib.h"
+#include "verdict/outdated.h"
 
 struct xml_document *
 patch_new()
@@ -67,6 +68,16 @@ patch_setting(struct xml_document *patch, const struct xml_node *element, const 
                            set == nullptr ? pool_format("%s-%s", prefix, set_name)
                                           : cib_attribute(set, "id")),
                pool_format("%s-%s", prefix, name), name, value);
+}
+
+void
+patch_remove(struct xml_document *patch, const struct xml_node *element)
+{
+    const struct xml_node *section = patch_child(xml_root(patch, nullptr), "crm_config", "");
+    const char *id = cib_attribute(element, "id");
+    const char *name = pool_format(UPGRADE_RECORD_REMOVAL "%s", id);
+
+    patch_pair(patch_child(section, "cluster_property_set", UPGRADE_RECORD), name, name, id);
 }
 
 void

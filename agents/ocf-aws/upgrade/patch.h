@@ -29,6 +29,14 @@ void patch_pair(const struct xml_node *set, const char *id, const char *name, co
 void patch_setting(struct xml_document *patch, const struct xml_node *element, const char *set_name,
                    const char *name, const char *value);
 
+/*!
+ * \brief Remove an element of the configuration that has an id
+ *
+ * A merge cannot remove anything. So the patch lists the id in the record of the upgrade, and
+ * maintenance.c removes the element before the probes, also after an interruption.
+ */
+void patch_remove(struct xml_document *patch, const struct xml_node *element);
+
 /*! \brief Append the sections of the patch, as lease_merge() takes them. */
 void patch_write(const struct xml_document *patch, struct buf *ret);
 

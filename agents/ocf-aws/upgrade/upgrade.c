@@ -4,6 +4,7 @@
 #include "cli/commands.h"
 #include "cluster/resources.h"
 #include "upgrade/conversions.h"
+#include "upgrade/database.h"
 #include "upgrade/maintenance.h"
 #include "upgrade/patch.h"
 
@@ -114,6 +115,11 @@ find_obstacle(struct operation *op)
                 "%s から ocf-aws %s の報告がないため、設定を変換しません。そのノードに"
                 "このバージョンをインストールし、そのノードでこのコマンドを実行してください",
                 node, version_text);
+        }
+    }
+    for (const struct outdated *x = list_steps(op); x->resource != nullptr; x++) {
+        if (conversions[x->kind].needs_database_agent) {
+            return database_find_obstacle(op);
         }
     }
     return nullptr;

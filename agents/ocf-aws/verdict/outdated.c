@@ -38,12 +38,13 @@ static const struct look looks[N_OUTDATED] = {
                     "[not(.//*[@name='OCF_CHECK_LEVEL' or @name='external_monitor30_cmd'])]"
                     "/operations/op[@name='monitor'][not(@role)]",
         },
-    [OUTDATED_DATABASE_QUERY] =
+    /* The templates have called it "postgres", and `setup` NAME-postgres. The wrapper is gone. */
+    [OUTDATED_DATABASE_ON_DISK] =
         {
-            .path = "self::*[@provider='heartbeat'][@type='pgsql']"
-                    "[parent::group/*/*/*[@name='device'][starts-with(@value, '/dev/drbd')]]"
-                    "/instance_attributes/*[@name='psql'][@value = "
-                    "concat(substring-before(../*[@name='pgctl']/@value, '/pg_ctl'), '/psql')]",
+            .path = "self::*[@provider='heartbeat'][@type='pgsql'][not(ancestor::clone)]"
+                    "[contains(concat('-', @id, ' '), '-postgres ') and "
+                    "parent::group/*/*/*[@name='device'][starts-with(@value, '/dev/drbd')] or "
+                    "*/*[@name='psql'][@value='/usr/libexec/ocf-aws/postgresql-query']]",
         },
     [OUTDATED_DISK_HANDLER] =
         {

@@ -15,7 +15,7 @@ enum outdated_kind {
     OUTDATED_DISK_NODES,
     OUTDATED_VOLUME_CHECK,
     OUTDATED_NGINX_MONITOR,
-    OUTDATED_DATABASE_QUERY,
+    OUTDATED_DATABASE_ON_DISK,
     OUTDATED_DISK_HANDLER,
     OUTDATED_DISK_SECRET,
     N_OUTDATED,
@@ -32,6 +32,7 @@ struct outdated {
 /* `upgrade` keeps this property from its change of the CIB until Pacemaker has taken that in. */
 #define UPGRADE_RECORD           "ocf-aws-upgrade"
 #define UPGRADE_RECORD_RESOURCES UPGRADE_RECORD "-resources"
+#define UPGRADE_RECORD_REMOVAL   UPGRADE_RECORD "-remove-" /* and an id; see patch_remove() */
 
 /*!
  * \brief Look at the CIB, and at the last reports of the online nodes
