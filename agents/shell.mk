@@ -6,7 +6,7 @@ LIBEXEC   := $(addprefix $(B)/libexec/,postgresql postgresql-psql postgresql-ale
              drbd-fence-peer drbd-try-handler postgresql-rejoin.conf ocf-shellfuncs)
 LIBEXEC   += $(addprefix $(B)/libexec/,postgresql-query postgresql-closed postgresql-reserve.conf drbd-secret import)
 # The agents of the provider ocf-aws, which wrap other agents and programs.
-WRAPPERS  := $(B)/provider/pgsql $(B)/provider/pgsqlms $(B)/provider/remote-copy $(B)/provider/drbd
+WRAPPERS  := $(B)/provider/pgsql $(B)/provider/remote-copy $(B)/provider/drbd
 WRAPPERS  += $(B)/provider/Filesystem
 READY     := $(patsubst xml/%,$(B)/%,$(wildcard xml/scenarios/*))
 
@@ -15,10 +15,10 @@ all: $(LIBEXEC) $(WRAPPERS) $(READY) $(B)/scenarios.made
 HOOKS             := agents/postgresql/hooks
 postgresql_parts   = $(patsubst %,agents/postgresql/%.sh,$1)
 POSTGRESQL_BASICS := state say base common dialogue access commands/set-up facts/positions commands/rejoin facts/cluster \
-                     facts/attributes facts/claims facts/volumes facts/restore facts/promotions hooks/guard \
-                     commands/save-wal hooks/lock hooks/spare-wal commands/copy commands/resume
+                     facts/attributes facts/claims facts/volumes facts/restore facts/promotions \
+                     commands/save-wal hooks/guard commands/copy commands/resume
 
-POSTGRESQL_SET_UP := commands/replace commands/import commands/prepare commands/migrate \
+POSTGRESQL_SET_UP := commands/replace commands/import commands/prepare commands/migrate commands/convert \
                      commands/secure commands/repair-role commands/plan commands/standby commands/confine \
                      commands/repair
 
@@ -33,7 +33,7 @@ $(B)/libexec/postgresql-rejoin.conf: $(HOOKS)/postgresql-rejoin.conf
 $(B)/libexec/postgresql-query $(B)/libexec/postgresql-closed: $(B)/libexec/%: $(B)/joined/%
 $(B)/libexec/postgresql-reserve.conf: $(HOOKS)/postgresql-reserve.conf
 $(B)/libexec/ocf-shellfuncs: $(HOOKS)/ocf-shellfuncs
-$(B)/provider/pgsql $(B)/provider/pgsqlms: $(B)/provider/%: $(HOOKS)/%
+$(B)/provider/pgsql: $(B)/provider/%: $(HOOKS)/%
 $(B)/provider/remote-copy: agents/remote-copy/remote-copy
 $(B)/provider/Filesystem: agents/volume/Filesystem
 $(B)/libexec/watchdog: agents/watchdog/watchdog

@@ -6,9 +6,10 @@ rules_begin='# BEGIN ocf-aws: the command secure rewrites these rules'
 rules_end='# END ocf-aws'
 rule_for_agent='local    all                   postgres    peer'
 
-# The certificate is never verified, so no date matters. The channel binding of SCRAM proves instead that
-# the other end of the TLS connection knows the password. libpq would use certificates in ~/.postgresql.
-tls_options='sslmode=require channel_binding=require sslrootcert=/nonexistent sslcert=/nonexistent'
+# The certificate is never verified, so no date matters. libpq would use certificates in ~/.postgresql.
+unverified='sslrootcert=/nonexistent sslcert=/nonexistent'
+# The channel binding of SCRAM proves instead that the other end of the TLS connection knows the password.
+tls_options='sslmode=require channel_binding=require'
 # This file in the data directory says that all nodes offer TLS. It is copied with pg_hba.conf.
 tls_required=ocf-aws-tls-required
 
@@ -86,12 +87,28 @@ write_rules() {
     replace_file "$data/pg_hba.conf" "$(rules_for_replicator && printf '%s\n' "$1")"
 }
 
-# The argument has the rules of a database without TLS.
+# Prints why TLS cannot be turned on, or nothing. The argument has the rules of a database without TLS.
+obstacle_to_tls() {
+    if printf '%s\n' "$1" | grep -qE '^\s*host(no)?ssl\s'; then
+        echo "it is off, and would change whom the hostssl or hostnossl rules of pg_hba.conf admit." \
+            "Remove these rules, or set up TLS yourself"
+    elif ! command -v openssl >/dev/null; then
+        echo "openssl is missing. Install it"
+    fi
+}
+
 require_tls_possible() {
-    ! printf '%s\n' "$1" | grep -qE '^\s*host(no)?ssl\s' ||
-        fail "Two regions need TLS, which is off, and would change whom the hostssl or hostnossl rules of" \
-            "pg_hba.conf admit. Remove these rules, or set up TLS yourself."
-    command -v openssl >/dev/null || fail "Two regions need TLS, but openssl is missing. Install it."
+    obstacle=$(obstacle_to_tls "$1")
+    [ -z "$obstacle" ] || fail "Two regions need TLS, but $obstacle."
+}
+
+# Returns whether a new or imported database replicates over TLS. One region can do without it.
+gets_tls() {
+    [ -z "${remote-}" ] && [ "$(setting ssl)" = off ] || return 0
+    obstacle=$(obstacle_to_tls "$(other_rules)")
+    [ -n "$obstacle" ] || return 0
+    echo "note: the nodes replicate without TLS, because ${obstacle%%. *}" >&2
+    return 1
 }
 
 # A database that has TLS keeps its certificate. A new one reaches the other nodes with the data.
@@ -102,7 +119,7 @@ offer_tls() {
     require_tls_possible "$present_rules"
     output=$(as_postgres openssl req -x509 -newkey rsa:3072 -sha256 -nodes -days 36500 -subj /CN=ocf-aws \
         -keyout "$data/ocf-aws.key" -out "$data/ocf-aws.crt" 2>&1) ||
-        fail "Two regions need TLS, but openssl creates no certificate: $output"
+        fail "The nodes replicate over TLS, but openssl creates no certificate: $output"
     as_postgres chmod 600 "$data/ocf-aws.key" "$data/ocf-aws.crt"
     as_postgres sync "$data/ocf-aws.key" "$data/ocf-aws.crt" "$data"
     comment_out 'ssl|ssl_cert_file|ssl_key_file' "$data/postgresql.auto.conf"
@@ -119,7 +136,7 @@ E
 # Writes the pg_hba.conf of a new or imported database, whose rules for clients are in the argument.
 set_up_access() {
     rm -f "$data/$tls_required"
-    if [ -n "${remote-}" ]; then
+    if gets_tls; then
         offer_tls
         create_durably "$data/$tls_required"
     fi

@@ -37,6 +37,11 @@ major_version() {
     "$programs/pg_ctl" --version | sed 's/^[^0-9]*\([0-9]*\).*/\1/'
 }
 
+# Two nodes have the agent ocf:ocf-aws:pgsql, and three have ocf:aws:postgresql.
+is_pair() {
+    [ "$(echo "$nodes" | wc -w)" = 2 ]
+}
+
 is_own() {
     [ -n "$(ip -o address show to "$1")" ]
 }

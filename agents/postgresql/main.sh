@@ -7,10 +7,10 @@ usage: $0 COMMAND
 
   prepare                  on each node: create, import or copy the database
   hand-over                then on the first node: stop the database, for the cluster to start
-  rejoin                   repair the stopped database of this node; runs before the cluster starts
+  rejoin                   repair the stopped database of this node; two nodes run it before the cluster starts
   standby ADDRESS          copy the active database into the empty data directory
   resume [--force]         promote this database if none is; --force gives up commits that it lacks
-  migrate                  on each node: replace the scripts in /srv by the installed programs
+  migrate                  on each of two nodes: replace the scripts in /srv by the installed programs
   secure                   on each node: admit only nodes for replication, and protect the socket
   repair-role              on the active node: restore the password and the rights of replicator
   reserve-socket PORT      link the socket in /tmp to /run/postgresql; needs no settings
@@ -31,13 +31,6 @@ usage() {
     exit 2
 }
 
-require_known_agent() {
-    case $agent in
-    pgsqlms | pgsql) ;;
-    *) fail "agent=$agent is not supported; allowed are pgsqlms and pgsql" ;;
-    esac
-}
-
 # read_settings [FILE]
 read_settings() {
     if [ ! -e "${1-$settings}" ]; then
@@ -46,7 +39,6 @@ read_settings() {
     fi
     # shellcheck source=/dev/null
     . "${1-$settings}"
-    require_known_agent
     if [ -z "$nodes" ] || [ -z "$network" ]; then fail "$settings must set nodes= and network="; fi
     # These paths are written into scripts.
     for path in "$programs" "$data"; do
@@ -98,7 +90,7 @@ case $#:${1-} in
     help
     exit 0
     ;;
-1:prepare | 1:hand-over | 1:rejoin | 2:standby | [12]:resume | 1:migrate | [34]:copy-data) ;;
+1:prepare | 1:hand-over | 1:rejoin | 2:standby | [12]:resume | 1:migrate | 1:convert | 1:print-parameters | [34]:copy-data) ;;
 1:repair | 1:secure | 2:reserve-socket | 1:is-restored | 1:check-role | 1:check-password | 1:missing-programs | 1:repair-role) ;;
 1:release | 1:take-over | 1:discard | 1:may-serve) ;;
 2:release | 2:take-over) [ "$2" = --force ] || usage ;;
@@ -111,7 +103,12 @@ esac
 if is_verb; then
     case $1 in rejoin | discard) set -- make-standby "$1" ;; esac
 fi
-case $1 in can-import | copy-data | migrate | repair | reserve-socket) ;; plan) read_settings "$2" ;; *) read_settings ;; esac
+case $1 in
+can-import | copy-data | migrate | convert | print-parameters | repair | reserve-socket) ;;
+plan) read_settings "$2" ;;
+*) read_settings ;;
+esac
+case $1 in prepare | plan | make-standby | standby | resume | secure) require_converted ;; esac
 case $1 in prepare | secure | can-hand-over | hand-over | standby | make-standby | discard | repair-role) read_password ;; esac
 case $1 in
 release | take-over | discard | is-new | begin | may-serve | probe | watch | unwatch)
@@ -124,7 +121,7 @@ resume | standby)
     ;;
 esac
 # A cleaner of /tmp may have removed the link to the socket.
-case $1 in guard | watch | rejoin | make-standby)
+case $1 in guard | watch | rejoin | make-standby | secure | repair-role)
     [ -L /tmp/.s.PGSQL.5432 ] || [ ! -e /etc/tmpfiles.d/ocf-aws-postgresql-5432.conf ] || (reserve_socket 5432) ||
         echo "the link to the socket in /tmp is missing" >&2
     ;;
@@ -137,6 +134,8 @@ can-import) can_import "$2" "$3" "$4" ;;
 can-hand-over) can_hand_over ;;
 hand-over) hand_over ;;
 migrate) migrate ;;
+convert) convert ;;
+print-parameters) print_parameters ;;
 repair) repair ;;
 standby) copy_from "$2" ;;
 make-standby) make_standby "$2" ;;

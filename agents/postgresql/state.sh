@@ -10,7 +10,6 @@ promotion_s=120
 recovery_s=3600
 
 decide_program=/usr/libexec/ocf-aws/decide
-query_program=/usr/libexec/ocf-aws/postgresql-query
 closed_program=/usr/libexec/ocf-aws/postgresql-closed
 reserve_file=/usr/libexec/ocf-aws/postgresql-reserve.conf
 
@@ -27,25 +26,20 @@ tablespace_volumes=$own/tablespace-volumes
 # This file in the data directory has the record of a promotion, in the form of decide/wal_text.h. A rewind and a
 # new copy bring that of the active database.
 promotion=ocf-aws-promotion
-# This file has the facts with which a monitor has last reviewed that record.
-reviewed=/run/ocf-aws-postgresql.reviewed
 # This directory below the data has spare segments until the next monitor. pg_rewind skips such a name.
 spare_wal=pg_wal/pgsql_tmp_spare
 
 # Why this database is not promoted, or not started. Only people read it.
 attr_waiting=db-waiting
-# The end of the WAL. Three nodes have it for a running database while none is promoted. Two nodes add
-# "replicated", or "alone" if the other database may lack commits.
-attr_position=db-position
-# Whether the node was restored: yes, no or unknown. It is set before db-position, and read after it.
-attr_restored=db-restored
-# The record of a promotion. It is set before db-position, and read after it.
-attr_promotion=db-promotion
 # The promotion score.
 attr_score=master-db
 
 # --- of two nodes
 
+# This directory has the lock of the guard.
+run=/run/postgresql-node
+# This file has the facts with which a monitor has last reviewed the record of a promotion.
+reviewed=/run/ocf-aws-postgresql.reviewed
 # The agent pgsql creates this file when it promotes the database, and does not start while it exists.
 lock=$own/PGSQL.lock
 # The user postgres and the alert agent share this directory.
@@ -66,6 +60,12 @@ restored_file=$state/restored
 # A file with this prefix and the name of a node tells the active database that the node was fenced.
 fenced_prefix=$state/fenced-
 
+# The end of the WAL, and then "replicated", or "alone" if the other database may lack commits.
+attr_position=db-position
+# Whether the node was restored: yes, no or unknown. It is set before db-position, and read after it.
+attr_restored=db-restored
+# The record of a promotion. It is set before db-position, and read after it.
+attr_promotion=db-promotion
 # "true" for a database with all commits, or "resumed" for one that the operator has accepted.
 attr_complete=db-complete
 # The agent pgsql sets these.
@@ -75,30 +75,22 @@ attr_agent_lsn=db-xlog-loc
 
 # --- of three nodes
 
-# The bindir of the agent pgsqlms.
-guarded=/srv/postgresql-bin
-run=/run/postgresql-node
-# The pg_ctl in $guarded promotes only while this file exists.
-permit=$run/permit
-# It does not start the database while this file exists.
-diverged=$run/diverged
-# Without a virtual IP address, a standby reads its password through this link, and cannot connect without it.
-# So does a passive node of two regions.
-admission=$run/pgpass
+native_agent=/usr/lib/ocf/resource.d/aws/postgresql
+# That agent writes primary_conninfo into this file once it has compared the data with the active database.
+agent_settings=/run/postgresql/ocf-aws-5432.conf
+# This file on the root volume shows that the node has had the data. On two nodes the drop-in of Corosync shows that.
+had_data=/etc/ocf-aws/postgresql.had-data
 
-# What the active database saw last: "POSITION PROMOTED NODE=POSITION ...". The first position is the latest
-# that a standby had. PROMOTED is "-", or the node of the active database until a standby has its timeline.
-# Each node has a copy, in memory only.
-attr_seen=db-seen
-# The position with which the operator has accepted this database.
-attr_forced=db-forced
-# The agent pgsqlms does not compare the databases while this is 1.
-attr_recovering=recover_master-db
+# That agent tells the other nodes what it has, and what the active database saw last.
+attr_state=db-state
+attr_memory=db-memory
 
 # --- of two regions
 
 # This file exists while the node is passive. ocf:ocf-aws:pgsql and postgresql-alert then do nothing.
 passive=$state/passive
+# A passive node reads its password through this link, and cannot connect without it.
+admission=$run/pgpass
 # This file exists while the data has only records of databases on other nodes. It may name the last of them.
 copied=$state/copied
 # This file in the data directory has the system identifier, and then a line "POSITION NODE EPOCH" for each

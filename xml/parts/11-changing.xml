@@ -22,9 +22,8 @@
     constraints/*[@id='{prefix}topology-then-hana' or @id='{prefix}ers-apart-from-ascs' or @id='{prefix}routes-by-tunnel'] |
     resources//nvpair[@value='/run/{prefix}volume-check'] | crm_config/*/nvpair[@name='{options_property}']"/>
 
-  <!-- These defaults depend on the node that runs setup, and no resource has them. -->
+  <!-- This default depends on the node that runs setup, and no resource has it. -->
   <add name="pinned" value="clients" if="regions clients"/>
-  <add name="pinned" value="programs" if="programs data=replication node_count=3"/>
 
   <set name="other_tickets" cib="constraints/rsc_ticket[@id!='{name}-needs-ticket']"/>
   <!-- These options are parameters of instance-health, which the cluster may have already. -->
@@ -45,10 +44,8 @@
 
   <add name="fixed" value="service data directory volume samba_user regions ticket booth_ip remote_nodes replica asynchronous
     sid instance_number hana_agent ascs ers example"/>
-  <!-- Both databases would restart at once. -->
-  <add name="fixed" value="programs" if="data=replication node_count=2"/>
-  <!-- The standbys replicate through this address. -->
-  <add name="fixed" value="ip" if="data=replication node_count=3"/>
+  <!-- All databases would restart at once. -->
+  <add name="fixed" value="programs" if="data=replication"/>
   <set name="spelling" with-dashes="--{o}"/>
   <refuse if="was.data_place data_place !data_place={was.data_place}"
     en="--data and --volume cannot change while the cluster has {name}, whose current data is in {was.data_place}. Make {first_node} the active node, run cluster.sh --remove and node.sh --remove, and then setup with all options except an earlier --import. node.sh then tells how to import the current data."

@@ -19,20 +19,20 @@
   <add name="node_ports" value="tcp/5432"/>
   <add name="node_names" each="n,a in nodes" value="{n}"/>
   <add name="node_addresses" each="n,a in nodes" value="{a}" join=","/>
-  <set name="agent" value="pgsql"/>
-  <set name="agent" value="pgsqlms" if="node_count=3"/>
-  <!-- A change of the provider would restart all databases. -->
-  <set name="has_plain_paf" cib="resources//primitive[@id='db'][@provider='heartbeat']"/>
-  <set name="paf_provider" value="ocf-aws"/>
-  <set name="paf_provider" value="heartbeat" if="has_plain_paf"/>
-  <!-- The address through which the standbys of three nodes replicate. Without one they try each node. -->
+  <set name="has_paf" cib="resources//primitive[@id='db'][@type='pgsqlms']"/>
+  <refuse if="has_paf" en="The database db still has the agent of an earlier version; first run: ocf-aws upgrade"
+    ja="データベース db は以前のバージョンのエージェントを使っています。先に実行してください: ocf-aws upgrade"/>
+  <!-- An upgraded database may have its socket in /tmp, and a change would restart all databases. -->
+  <set name="present_sockets" cib="resources//primitive[@id='db'][@type='postgresql']/*/nvpair[@name='socketdir']"/>
+  <set name="native_sockets" value="{sockets}"/>
+  <set name="native_sockets" value="{present_sockets}" if="present_sockets"/>
   <set name="active" each="a in ip" value="{a}" if="a={ip} !region_ips"/>
   <set name="assigns_late" value="yes" if="addresses addresses={one_address} !region_ips"/>
   <add name="followers" value="{prefix}address" if="assigns_late"/>
   <set name="early" value="{assigners}" if="assigns_late"/>
-  <set name="replicates_by" value="{vip}" if="active node_count=3"/>
-  <set name="replicates_by" value="{prefix}address" if="active node_count=3 assigns_late"/>
-  <!-- Two regions require TLS, and libpq would verify the certificate if the user postgres had a root.crt. -->
+  <!-- libpq would verify the certificate if the user postgres had a root.crt. A change would restart both databases. -->
+  <set name="is_verified" cib="resources//primitive[@id='db']/*/nvpair[@name='primary_conninfo_opt'][not(contains(@value, 'sslrootcert'))]"/>
+  <set name="unverified" value=" sslrootcert=/nonexistent sslcert=/nonexistent" if="!is_verified"/>
   <set name="unverified" value=" sslrootcert=/nonexistent sslcert=/nonexistent" if="remote_nodes"/>
   <password name="password" if="!replica"/>
 
@@ -47,19 +47,17 @@
       ja="バインドマウントを通して書き込むため、クラスターがボリューム自体をアンマウントすることはない。"/>
   </resource>
   <resource id="{prefix}volume" like="bind-mount"/>
-  <resource id="db" agent="ocf:{paf_provider}:pgsqlms" clone="yes" rank="25" if="node_count=3"
-    en="The agent of PAF manages the databases. `/usr/libexec/ocf-aws/postgresql` depends on the name `db`."
-    ja="PAF のエージェントでデータベースを管理する。`/usr/libexec/ocf-aws/postgresql` は、リソース名 `db` を前提とする。">
-    <param name="bindir" value="/srv/postgresql-bin"
-      en="Required: `/usr/libexec/ocf-aws/postgresql` fills this directory with programs that call those of PostgreSQL. They refuse to promote a database that may lack commits."
-      ja="必須。`/usr/libexec/ocf-aws/postgresql` が、PostgreSQL のプログラムを呼び出すラッパーをこのディレクトリに作成する。ラッパーは、コミットが欠けている可能性のあるデータベースの昇格を拒否する。"/>
-    <param name="pgdata" value="{volume}/postgresql" own="yes"
-      en="The paths of PostgreSQL, as in `/usr/libexec/ocf-aws/postgresql`."
-      ja="PostgreSQL のパス。`/usr/libexec/ocf-aws/postgresql` と同じにする。"/>
-    <param name="pghost" value="{sockets}"/>
-    <meta name="migration-threshold" value="3"
-      en="The agent restarts a database that has crashed on the same node. At the third failure the node is fenced, and a standby takes over."
-      ja="クラッシュしたデータベースは、エージェントが同じノードで再起動する。3 回目の失敗でノードをフェンシングし、待機系に切り替える。"/>
+  <resource id="db" agent="ocf:aws:postgresql" clone="yes" rank="25" if="node_count=3"
+    en="The agent promotes only a database that has all acknowledged commits. `/usr/libexec/ocf-aws/postgresql` depends on the name `db`."
+    ja="エージェントは、完了済みのコミットをすべて持つデータベースだけを昇格させる。`/usr/libexec/ocf-aws/postgresql` は、リソース名 `db` を前提とする。">
+    <param name="bindir" value="{programs}" own="yes"
+      en="The paths of PostgreSQL, as in `/etc/ocf-aws/postgresql.conf`."
+      ja="PostgreSQL のパス。`/etc/ocf-aws/postgresql.conf` と同じにする。"/>
+    <param name="pgdata" value="{volume}/postgresql" own="yes"/>
+    <param name="socketdir" value="{native_sockets}"/>
+    <param name="nodes" value="{nodes}" own="yes"
+      en="The names of the nodes and their own addresses. The standbys replicate from these, so commits do not depend on AWS."
+      ja="ノード名と、各ノード自身のアドレス。待機系はこのアドレスからレプリケーションするため、コミットは AWS に依存しない。"/>
     <clone-meta name="promotable" value="true"
       en="The database runs on each node, and the cluster promotes one of them."
       ja="全ノードでデータベースを動かし、そのうち 1 つをクラスターが昇格させる。"/>
@@ -67,8 +65,8 @@
       en="Required: the agent compares the data of the standbys in notifications."
       ja="必須。エージェントは、通知の処理で待機系のデータを比較する。"/>
     <op name="start" timeout="60s"/>
-    <op name="stop" timeout="60s"/>
-    <op name="promote" timeout="30s"/>
+    <op name="stop" timeout="120s"/>
+    <op name="promote" timeout="120s"/>
     <op name="demote" timeout="120s"/>
     <op name="notify" timeout="60s"/>
     <op name="monitor" interval="5s" timeout="30s" role="Promoted"
@@ -77,8 +75,6 @@
     <op name="monitor" interval="6s" timeout="30s" role="Unpromoted"
       en="Pacemaker needs different intervals for the two roles. A timeout counts as a failure, so even a busy node must answer within it."
       ja="Pacemaker では、ロールごとに異なる監視間隔が必要である。タイムアウトも失敗に数えるため、高負荷のノードでも応答できる長さにする。"/>
-    <op name="reload" timeout="20"/>
-    <op name="methods" timeout="5"/>
   </resource>
   <resource id="db" agent="ocf:ocf-aws:pgsql" clone="yes" rank="25" if="node_count=2"
     en="The scripts and the rule `only-complete-data` depend on the name `db`."
@@ -146,12 +142,6 @@
   <order each="w in followers" if="!early.{w}" id="promote-then-{w}" first="db-clone" first-action="promote" then="{w}" then-action="start"
     en="The address comes after the promotion and leaves before the demotion."
     ja="アドレスは昇格の後に付け、降格の前に外す。"/>
-  <order id="promote-then-{replicates_by}" symmetrical="false" if="replicates_by"
-    en="The address comes after the promotion and leaves after the demotion. A database that stops sends its last records to the standbys through the address, and without them the agent refuses a planned move. A symmetrical order would remove the address too early."
-    ja="アドレスは昇格の後に付け、降格の後に外す。停止するデータベースは最後の WAL レコードをこのアドレス経由で待機系に送り、これが届かないとエージェントは計画切り替えを拒否する。対称な順序制約では、アドレスが先に外れてしまう。"/>
-  <order id="demote-then-no-{replicates_by}" first="db-clone" first-action="demote" then="{replicates_by}" then-action="stop" kind="Optional" symmetrical="false" if="replicates_by"
-    en="A mandatory order would block the stop of the address once the database is demoted and disabled."
-    ja="必須の順序制約にすると、データベースが降格済みで無効になっているとき、アドレスを停止できなくなる。"/>
   <location id="only-complete-data" resource="db-clone" role="Promoted" score="-INFINITY" join="and" if="node_count=2"
     en="Required: the agent offers a standby for promotion because of an entry in the CIB, which is outdated on a node that was away. This rule allows only a node that the other one has declared complete, a synchronous standby (score 100), and the database that is active already."
     ja="必須。エージェントは CIB の記録を基に待機系を昇格の候補にするが、離脱していたノードではその記録が古い。昇格を許すのは、全コミットがあると相手が確認したノード、同期中の待機系 (スコア 100)、既に稼働系のデータベースだけとする。">
@@ -164,7 +154,6 @@
     ja="属性 `db-complete` を設定し、フェンシングの完了を稼働系のデータベースに伝える。"/>
 
   <file name="postgresql.conf">
-    <line text="agent={agent}"/>
     <line text='nodes="{nodes}"'/>
     <line text='network="{networks}"' en="These networks may connect: those of the nodes and of the clients." ja="接続を許可するネットワーク (ノードとクライアント)。"/>
     <line text="active={active}"/>
@@ -178,7 +167,7 @@
 
   <step of="node" file="replication-facts.sh" rank="3" uses="volume"/>
   <step of="node" file="replication-remove.sh" rank="4" uses="programs"/>
-  <step of="node" file="replication.sh" rank="60" uses="name first_node volume import" en="the database: created or imported on the first node, copied on the others" ja="データベースの準備 (最初のノードで作成または取り込み、他のノードへ複製)"/>
+  <step of="node" file="replication.sh" rank="60" uses="name first_node node_count volume import" en="the database: created or imported on the first node, copied on the others" ja="データベースの準備 (最初のノードで作成または取り込み、他のノードへ複製)"/>
   <step of="cluster" file="replication-facts.sh" rank="10" uses="volume"/>
   <step of="cluster" file="replication.sh" rank="50" uses="import" en="the database stops, for the cluster to start it" ja="クラスターに引き渡すためのデータベースの停止"/>
 </part>

@@ -130,28 +130,6 @@ require_stop(struct operation *op, const struct simulation *plan, const char *to
     return STATUS_OK;
 }
 
-/*
- * Up to version 0.3.0, setup made this order mandatory. It then blocks the stop of the address for
- * good if a transition ends between the demotion and that stop.
- */
-static void
-relax_old_order(struct operation *op, const struct cib *copy, const char *tops, struct buf *ret)
-{
-    const struct xml_node *order =
-        xml_select(copy->root, "constraints/rsc_order[@id = concat('demote-then-no-', @then)]"
-                               "[@first='db-clone'][not(@score or @kind='Optional')]");
-
-    if (order != nullptr && pool_has_word(tops, "db-clone")) {
-        TELL(op, "the order %s could block this stop, so the stop makes it optional",
-             "順序制約 %s は停止を妨げるおそれがあるため、停止時に任意 (Optional) に変更します",
-             resource_id(order));
-        xml_set_attribute(order, "kind", "Optional");
-        buf_adds(ret, "<constraints>");
-        (void)xml_write(order, ret);
-        buf_adds(ret, "</constraints>");
-    }
-}
-
 /* Returns the outermost resources to stop, and the change that does it. */
 static enum status
 plan_stop(struct operation *op, const struct service *only, const char **ret_tops, struct buf *ret)
@@ -178,7 +156,6 @@ plan_stop(struct operation *op, const struct service *only, const char **ret_top
         *ret_tops = add_tops(*ret_tops, s);
     }
     buf_adds(ret, "</resources>");
-    relax_old_order(op, &copy, *ret_tops, ret);
     STEP(operation_expect(
         op, simulation_run(&copy, operation_limit(op, SIMULATION_MS), &result, &e), &e));
     victims = only == nullptr ? "" : move_victims(op, &result, only);

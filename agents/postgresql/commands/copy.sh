@@ -4,9 +4,9 @@
 # A tablespace is copied into this directory at its location, where the old one may still be.
 staging=ocf-aws-incomplete
 
-# Prints the connection string of the database at an address. Only two regions have $patience.
+# Prints the connection string of the database at an address.
 origin() {
-    echo "host=$1 user=replicator dbname=postgres ${patience-connect_timeout=4}"
+    echo "host=$1 user=replicator dbname=postgres $patience"
 }
 
 # Sets $needed to a line "KIB OID DIRECTORY" for each tablespace of the database at an address, and
@@ -95,7 +95,7 @@ place_tablespace() {
 # Makes the fetched database in $data that of this node. The former data must be gone.
 adopt_fetched() {
     each_tablespace place_tablespace
-    if [ "$agent" = pgsql ]; then
+    if is_pair; then
         record_end
         create_durably "$replicated"
     fi

@@ -15,22 +15,21 @@ print_setting() {
 
 # Writes the settings and the password of the copy, which assigns them before its first function.
 take_settings() (
-    places="$own $replicated $guarded"
+    places="$own $replicated"
     eval "$(sed '/^[a-z_]*() {$/,$d' "$copy")"
-    [ "$own $replicated $guarded" = "$places" ] ||
-        fail "Nothing was changed. $copy uses \"$own $replicated $guarded\", but the installed program uses \"$places\"." \
-            --ja "何も変更していません。$copy は \"$own $replicated $guarded\" を使いますが、インストール済みのプログラムは \"$places\" を使います。"
-    require_known_agent
+    [ "$own $replicated" = "$places" ] ||
+        fail "Nothing was changed. $copy uses \"$own $replicated\", but the installed program uses \"$places\"." \
+            --ja "何も変更していません。$copy は \"$own $replicated\" を使いますが、インストール済みのプログラムは \"$places\" を使います。"
     # The database uses the password in this file, which may be newer than that of the copy.
     in_use=$(as_postgres sed -n 's/^\*:\*:\*:replicator://p' "$own/pgpass" | sed 's/\\\(.\)/\1/g')
     password=${in_use:-$password}
     check_settings
-    [ "$agent" != pgsql ] || [ -x "$(dirname "$(parameter pgctl)")/psql" ] ||
+    ! is_pair || [ -x "$(dirname "$(parameter pgctl)")/psql" ] ||
         fail "Nothing was changed. The resource db needs the parameter pgctl=$programs/pg_ctl." \
             --ja "何も変更していません。リソース db にパラメーター pgctl=$programs/pg_ctl が必要です。"
     install -d -m 755 "${settings%/*}"
     printf '%s\n' "$password" | write_file 600 "$password_file"
-    for variable in agent nodes network active programs data promotion_s recovery_s; do
+    for variable in nodes network active programs data promotion_s recovery_s; do
         eval "print_setting $variable \"\$$variable\""
     done | write_file 644 "$settings"
     [ "$password" != secret-of-replication ] ||
@@ -53,19 +52,9 @@ parameter() {
 }
 
 uses_installed_programs() {
-    if [ "$agent" = pgsql ]; then
-        # By this attribute, configure_pgsql() keeps the cluster from managing the database.
-        maintenance=$(find_in_cib "//*[@id='db-clone-migrate']") || exit
-        [ "$(parameter psql)" = "$libexec/postgresql-psql" ] && [ -z "$maintenance" ]
-    else
-        [ "$(parameter bindir)" = "$guarded" ]
-    fi
-}
-
-# The agent reloads for this change, and the database goes on running.
-configure_pgsqlms() {
-    crm_resource --resource db --meta --set-parameter migration-threshold --parameter-value 3 >/dev/null
-    crm_resource --resource db --set-parameter bindir --parameter-value "$guarded" >/dev/null
+    # By this attribute, configure_pgsql() keeps the cluster from managing the database.
+    maintenance=$(find_in_cib "//*[@id='db-clone-migrate']") || exit
+    [ "$(parameter psql)" = "$libexec/postgresql-psql" ] && [ -z "$maintenance" ]
 }
 
 # The cluster would restart both databases for these changes. It does not if it finds them running with the
@@ -94,11 +83,12 @@ migrate() {
         fail "Nothing was changed. The migration needs the running cluster with the resource db; start it on this node." \
             --ja "何も変更していません。移行には、リソース db のあるクラスターが必要です。このノードで起動してください。"
     fi
+    require_converted
     if is_copy "$copy"; then take_settings; fi
-    begin_changes
     read_settings
+    is_pair || fail "There is nothing to migrate on three nodes." --ja "3 ノード構成では、移行は不要です。"
+    begin_changes
     name=$(own_name)
-    [ "$agent" != pgsqlms ] || install_guard
     install_drop_in
     replace_by_link /srv/postgresql-two-nodes-psql.sh postgresql-psql
     replace_by_link /srv/postgresql-two-nodes-alert.sh postgresql-alert
@@ -114,7 +104,7 @@ migrate() {
         settle
         [ -n "$(active_node)" ] || fail "No database is active, so the resource db is unchanged. Run this again later." \
             --ja "稼働系のデータベースがないため、リソース db は変更していません。後で再実行してください。"
-        "configure_$agent"
+        configure_pgsql
         settle
     fi
     say "$name and the resource db use the installed programs" \

@@ -38,16 +38,6 @@ plan_prepared_node() {
     fi
 }
 
-plan_guard() {
-    installed=$guarded guarded=$(mktemp -d /run/ocf-aws-postgresql.XXXXXX)
-    install_guard
-    for program in "$guarded"/*; do
-        cmp -s "$program" "$installed/${program##*/}" || echo "~ $installed/${program##*/}"
-    done
-    rm -r "$guarded"
-    guarded=$installed
-}
-
 # plan PASSWORD_FILE: prints a line for each change of prepare, and makes its refusals.
 plan() {
     password=$(cat "$1")
@@ -64,9 +54,13 @@ plan() {
             echo "~ $prepared: the new settings"
         fi
         ! is_restricted || require_admitted_source
-        [ "$agent" != pgsqlms ] || plan_guard
+        is_pair || ! has_former_files || echo "~ $own/node.conf and the files of PAF: converted for ocf:aws:postgresql"
     fi
-    cmp -s "$libexec/postgresql-rejoin.conf" "$drop_in" || echo "+ $drop_in: repairs the database before the cluster starts"
+    if is_pair; then
+        cmp -s "$libexec/postgresql-rejoin.conf" "$drop_in" || echo "+ $drop_in: repairs the database before the cluster starts"
+    else
+        [ -e "$had_data" ] || echo "+ $had_data: to notice a volume that is not mounted"
+    fi
 }
 
 can_hand_over() {

@@ -38,6 +38,15 @@ install_drop_in() {
     systemctl daemon-reload
 }
 
+is_equipped() {
+    [ -e "$drop_in" ] || [ -e "$had_data" ]
+}
+
+# Gives the root volume what a node with data needs.
+equip() {
+    if is_pair; then install_drop_in; else write_file 644 "$had_data" </dev/null; fi
+}
+
 # Waits until a command succeeds. The first argument says what has not happened otherwise.
 await() {
     complaint=$1 limit=$(($(date +%s) + step_s))
@@ -58,9 +67,13 @@ cluster_runs() {
     cibadmin --query --scope crm_config >/dev/null 2>&1
 }
 
-# Returns whether the cluster has the resource db. A node whose cluster is stopped has the CIB on disk.
+# A node whose cluster is stopped has the CIB on disk.
+stored_cib() {
+    cibadmin --query 2>/dev/null || cat /var/lib/pacemaker/cib/cib.xml 2>/dev/null
+}
+
 is_managed() {
-    { cibadmin --query 2>/dev/null || cat /var/lib/pacemaker/cib/cib.xml 2>/dev/null; } | grep -q '<primitive [^>]*\bid="db"'
+    stored_cib | grep -q '<primitive [^>]*\bid="db"'
 }
 
 is_first() {
@@ -74,8 +87,9 @@ system_identifier() {
     as_postgres LC_ALL=C "$programs/pg_controldata" -D "$data" | sed -n 's/^Database system identifier: *//p'
 }
 
+# The records of earlier versions begin with the names of their agents.
 settings_digest() {
-    printf '%s\n' "$agent" "$nodes" "$network" "$active" "$programs" "$password" | sha256sum | cut -d ' ' -f 1
+    printf '%s\n' "$(is_pair && echo pgsql || echo pgsqlms)" "$nodes" "$network" "$active" "$programs" "$password" | sha256sum | cut -d ' ' -f 1
 }
 
 record_prepared() {
@@ -129,7 +143,7 @@ start_first() {
         ! awaits_copies || return 0
         stop_database
     fi
-    # After a power loss, rejoin has left the database as a standby.
+    # After a power loss, rejoin may have left the database as a standby.
     rm -f "$data/standby.signal"
     start_database '-c ocf_aws.awaits_copies=on' 8>&-
 }
@@ -269,10 +283,10 @@ prepare() {
     elif is_prepared_otherwise; then
         record_prepared
     fi
+    is_pair || convert_files
     prepare_socket
     ! is_restricted || require_admitted_source
-    [ "$agent" != pgsqlms ] || install_guard
-    install_drop_in
+    equip
     if is_managed; then
         echo "$name has its data, and the cluster runs the database"
     elif [ -e "$before_hand_over" ]; then
@@ -304,7 +318,7 @@ check_hand_over() {
 forget_former_database() {
     cibadmin --delete-all --force --xpath "/cib/configuration/nodes//nvpair[@name='$attr_data_status' or @name='$attr_score']"
     for attribute in "$attr_score" "$attr_status" "$attr_agent_lsn" "$attr_complete" "$attr_position" "$attr_restored" \
-        "$attr_waiting" "$attr_promotion" "$attr_seen" "$attr_forced" "$attr_member"; do
+        "$attr_waiting" "$attr_promotion" "$attr_state" "$attr_memory" "$attr_member"; do
         holders=$(values "$attribute")
         for holder in $(echo "$holders" | cut -d ' ' -f 1); do
             withdraw "$attribute" "$holder"

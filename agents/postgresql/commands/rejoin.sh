@@ -16,25 +16,17 @@ control_state() {
     control 'Database cluster state'
 }
 
-# Prints a word for the database of each other node: running, stopped, or unreachable.
-others() {
-    for node in $nodes; do
-        address=${node#*=}
-        ! is_own "$address" || continue
-        timeout 2 bash -c ": <>/dev/tcp/$address/5432" 2>/dev/null && answer=0 || answer=$?
-        case $answer in
-        0) echo running ;;
-        124) echo unreachable ;; # timeout
-        *) echo stopped ;;
-        esac
-    done
+# Returns whether the other node of two refuses connections to its database.
+is_other_stopped() {
+    timeout 2 bash -c ": <>/dev/tcp/$(other_addresses)/5432" 2>/dev/null && return 1
+    [ $? != 124 ]
 }
 
 # Prints the connection string of the active database. The virtual IP address may not have reached it yet.
 # has_primary() narrows the hosts, and the options take precedence.
 primary_hosts='' primary_options=''
 primary() {
-    echo "host=${primary_hosts:-$(other_addresses)} user=replicator dbname=postgres connect_timeout=2 target_session_attrs=read-write $primary_options"
+    echo "host=${primary_hosts:-$(other_addresses)} user=replicator dbname=postgres connect_timeout=2 target_session_attrs=read-write $unverified $primary_options"
 }
 
 ask_primary() {
@@ -66,25 +58,17 @@ has_primary() {
     return 1
 }
 
-# Returns 1 if no other node is going to promote its database.
+# Returns 1 if the other node of two is not going to promote its database.
 wait_for_primary() {
     began=$(date +%s)
     until has_primary; do
-        limit_s=$promotion_s
-        case $agent:$(others) in
-        # One of two nodes must start its cluster at some time, for an operator who continues without the other.
-        pgsql:running | pgsql:unreachable | *running*running*) ;;
-        # One of three databases is not promoted without a second one.
-        *running*) limit_s=$((promotion_s / 6)) ;;
-        *stopped*)
+        if is_other_stopped; then
             say "the whole cluster is starting: the database stays as it is" \
                 --ja "クラスター全体が起動中のため、データベースは変更しません"
             return 1
-            ;;
-        # One of three nodes has no quorum, so its cluster can wait.
-        *) began=$(date +%s) ;;
-        esac
-        if [ $(($(date +%s) - began)) -gt "$limit_s" ]; then
+        fi
+        # This node must start its cluster at some time, for an operator who continues without the other.
+        if [ $(($(date +%s) - began)) -gt "$promotion_s" ]; then
             say "the other nodes have promoted no database: this one stays as it is" \
                 --ja "他のノードのデータベースが昇格していないため、このデータベースは変更しません"
             return 1
@@ -124,20 +108,13 @@ shared_end() {
     [ "$alike" = no ] || echo "$common"
 }
 
-# See admit_if_following() for why a database must not connect before it has been compared with the active one.
-offline="-c primary_conninfo="
-
-admit() {
-    install -d -m 755 "$run"
-    ln -sf "$own/pgpass" "$admission"
-}
-
 # Leaves a database that has crashed as one that was shut down. As a standby it writes no record, which
-# could differ from the one that another node has at that position. The argument has further options.
+# could differ from the one that another node has at that position. It must not connect: a standby with records
+# that the active database lacks reports their end as flushed, which acknowledges all commits up to that LSN.
 recover() {
     case $(control_state) in "shut down"*) return 0 ;; esac
     as_postgres touch "$data/standby.signal"
-    start_database "-c listen_addresses= $1"
+    start_database '-c listen_addresses= -c primary_conninfo='
     as_postgres "$programs/pg_ctl" -D "$data" -w -t "$recovery_s" stop >/dev/null
 }
 
@@ -161,7 +138,7 @@ wait_for_free_connection() {
 rewind() {
     # pg_rewind needs a database that was shut down. It would recover one by itself, but without fsync.
     case $(control_state) in
-    "shut down"* | "in archive recovery") recover "$offline" ;;
+    "shut down"* | "in archive recovery") recover ;;
     *)
         as_postgres rm -f "$data/standby.signal"
         as_postgres "$programs/postgres" --single -D "$data" template1 </dev/null >/dev/null
@@ -223,7 +200,7 @@ follow_primary() {
     review_record "$end"
     shared=$(shared_end "${end%-*}")
     both_had=$(position_in "$confirmed")
-    if [ "$agent" = pgsql ] && [ ! -e "$replicated" ]; then was_alone=yes; else was_alone=no; fi
+    if is_pair && [ ! -e "$replicated" ]; then was_alone=yes; else was_alone=no; fi
     verdict=$(decide may-rewind end="$end" shared="$shared" confirmed="$both_had" alone=$was_alone restored="$restored" \
         record="$record")
     case $verdict in
@@ -263,24 +240,17 @@ is_new_copy() {
     [ -e "$data/backup_label" ]
 }
 
-# A failure keeps the cluster from starting on this node.
-rejoin_pgsqlms() {
+# The agent rewinds by itself. This adds the cases that need a copy of the data or the operator's consent.
+rejoin_of_three() {
     require_usable_data
     review_volumes
     ! is_new_copy || return 0
-    ! has_written || review_record "$(wal_end)"
-    options=$offline
-    if wait_for_primary; then
-        follow_primary
-        admit
-        options=''
-    fi
-    # The agent would have the node fenced for a database that has crashed.
-    is_new_copy || recover "$options"
+    # The agent may start the database at any time, unless the cluster runs and keeps it stopped.
+    if [ "$in_cluster" = yes ] && has_primary; then follow_primary; fi
 }
 
 # A failure leaves the lock file, which keeps the database from starting.
-rejoin_pgsql() {
+rejoin_of_two() {
     # The data may have been restored since these files were written.
     as_postgres rm -f "$alone"
     record_end
@@ -305,20 +275,15 @@ remove_stale_locks() {
 }
 
 rejoin() {
-    [ -e "$data/PG_VERSION" ] || return 0
-    [ "$agent" != pgsqlms ] || install_guard
+    is_pair && [ -e "$data/PG_VERSION" ] || return 0
     if is_running; then
         say "the database is running: it stays as it is" --ja "データベースは起動中のため、変更しません"
         return 0
     fi
     remove_stale_locks
-    if [ "$agent" = pgsqlms ]; then
-        rejoin_pgsqlms
-        return 0
-    fi
     # The cluster must start here in any case, because the other node may be waiting for this one. Within
     # a condition the shell would ignore errors, so the repair is a process of its own.
-    rejoin_pgsql &
+    rejoin_of_two &
     wait $! || say "the database is not repaired, and does not start on this node" \
         --ja "データベースを修復できなかったため、このノードでは起動しません"
 }

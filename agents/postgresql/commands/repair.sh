@@ -16,13 +16,14 @@ needs_role_repair() {
 
 # A migration, a broken role and a new password are urgent, and do not wait for the operator's consent to new access rules.
 repair() {
+    require_converted
     if is_copy "$copy"; then
         migrate
         return 0
     fi
     read_settings
     if cluster_runs; then
-        if [ -L "$copy" ] && ! uses_installed_programs; then
+        if is_pair && [ -L "$copy" ] && ! uses_installed_programs; then
             migrate
             return 0
         fi

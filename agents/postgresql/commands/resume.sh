@@ -26,17 +26,21 @@ require_untorn() {
         --ja "何も変更していません。テーブル空間のボリュームだけがリストアされたため、データに整合性がありません。元のボリュームをアタッチするか、別のノードを使ってください。スナップショットの後にこのデータベースを起動していなければ、代わりに $tablespace_volumes を削除します。"
 }
 
-resume_pgsqlms() {
-    is_running || fail "The database is not running. Let the cluster start it: crm_resource --cleanup --resource db" \
-        --ja "データベースが起動していません。クラスターに起動させてください: crm_resource --cleanup --resource db"
-    report_position
-    if [ "$1" = --force ]; then
-        begin_changes
-        publish "$attr_forced" "$name" "$end"
-    fi
-    judge || refuse "$reason"
-    begin_changes
-    set_score "$name" 1000
+resume_of_three() {
+    [ -z "$1" ] || begin_changes
+    code=0
+    reason=$(OCF_RESOURCE_INSTANCE=db OCF_RESKEY_pgdata=$data OCF_RESKEY_bindir=$programs OCF_RESKEY_nodes=$nodes \
+        OCF_RESKEY_socketdir=$(parameter socketdir || echo "$sockets") OCF_RESKEY_CRM_meta_on_node=$name \
+        "$native_agent" "${1:+force-}resume") || code=$?
+    case $code:$reason in
+    0:*) begin_changes ;;
+    1:?*) refuse "$reason" ;;
+    7:*)
+        fail "The database is not running. Let the cluster start it: crm_resource --cleanup --resource db" \
+            --ja "データベースが起動していません。クラスターに起動させてください: crm_resource --cleanup --resource db"
+        ;;
+    *) fail "$native_agent has failed with the code $code." --ja "$native_agent が終了コード $code で失敗しました。" ;;
+    esac
 }
 
 require_all_commits() {
@@ -56,7 +60,7 @@ require_all_commits() {
     esac
 }
 
-resume_pgsql() {
+resume_of_two() {
     record_end
     exchange_records "$end"
     [ "$1" = --force ] || require_all_commits
@@ -88,5 +92,5 @@ resume() {
     [ -z "$1" ] || need consent:loss say "This promotes the database of $name, and gives up all commits that only other" \
         "nodes have. Make sure that each node that does not answer is off." \
         --ja "$name のデータベースを昇格させ、他のノードにしかないコミットをすべて放棄します。応答しないノードがすべて停止していることを確かめてください。"
-    "resume_$agent" "$1"
+    if is_pair; then resume_of_two "$1"; else resume_of_three "$1"; fi
 }

@@ -3,10 +3,7 @@
 
 # A node with several interfaces may reach the others from another address than that in $nodes.
 require_admitted_source() {
-    peers="$(other_addresses | tr , ' ') $remote"
-    # The standbys of three nodes replicate through the virtual IP address.
-    [ "$agent" != pgsqlms ] || [ -z "$active" ] || is_own "$active" || peers="$peers $active"
-    for peer in $peers; do
+    for peer in $(other_addresses | tr , ' ') $remote; do
         route=$(ip -o route get "$peer") || fail "This node has no route to the node $peer. Add one." \
             --ja "ノード $peer へのルートがありません。追加してください。"
         from=$(echo "$route" | sed -n 's/.* src \([^ ]*\).*/\1/p')

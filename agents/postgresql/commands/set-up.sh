@@ -42,71 +42,22 @@ own_name() {
     fail "nodes=\"$nodes\" has no address of this node"
 }
 
-# Installs a script from standard input. The agent may be running the previous one.
-install_program() {
-    cat >"$guarded/new"
-    chmod 755 "$guarded/new"
-    cmp -s "$guarded/new" "$guarded/$1" || { sync "$guarded/new" && mv "$guarded/new" "$guarded/$1"; }
-    rm -f "$guarded/new"
-}
-
-# The agent pgsqlms has no hooks. It reads one setting as root before each action, which runs the guard.
-install_guard() {
-    install -d -m 755 "$guarded"
-    for program in pg_controldata pg_waldump; do
-        ln -sf "$programs/$program" "$guarded"
-    done
-    closed="'$closed_program' '$programs' '$data'"
-    # A downgrade removes postgresql-query and postgresql-closed.
-    install_program pg_isready <<E
-#!/bin/sh
-[ -x '$closed_program' ] && $closed || exec '$programs/pg_isready' "\$@"
-E
-    install_program psql <<E
-#!/bin/sh -p
-[ -x '$query_program' ] || exec '$programs/psql' "\$@"
-[ "\$3" = -qXAtf ] && $closed && grep -qxF 'SELECT pg_is_in_recovery()' "\$4" && exec echo t
-OCF_RESKEY_pgctl='$programs/pg_ctl' exec '$query_program' "\$@"
-E
-    install_program postgres <<E
-#!/bin/sh
-[ "\$1 \$2" != "-C recovery_target_timeline" ] || '$(realpath "$0")' guard >&2
-exec '$programs/postgres' "\$@"
-E
-    install_program pg_ctl <<E
-#!/bin/sh
-case \$* in
-*" promote") [ -e '$permit' ] || exit 1 ;;
-*" start" | *" start "*)
-    [ ! -e '$diverged' ] || exit 1
-    [ ! -x '$closed_program' ] || exec $closed '$programs/pg_ctl' "\$@"
-    ;;
-esac
-exec '$programs/pg_ctl' "\$@"
-E
-    sync "$guarded"
-}
-
 write_replication_settings() {
-    # Commits wait for the first standby after a failover, and connect_timeout has no effect here.
-    # tcp_user_timeout ends a connection attempt that gets no answer. The keepalives end one that
-    # the kernel of a frozen node has accepted, once that node is off.
-    tcp="tcp_user_timeout=2000 keepalives_idle=1 keepalives_interval=1"
-    host=$active passfile=$own/pgpass
-    # Without a virtual IP address, standbys try the other nodes. They get the password only when their data
-    # has been compared with the active database; see admit_if_following().
-    [ -n "$active" ] || host="$(other_addresses) target_session_attrs=read-write" passfile=$admission
     append "$own/node.conf" <<E
-# Standbys replicate through the virtual IP address. Commits wait for them after a failover, so the
-# settings of TCP end an attempt to connect to a node that is off or was frozen.
-# 待機系は仮想 IP アドレス経由でレプリケーションする。
-# フェイルオーバー後のコミットは待機系の再接続を待つため、停止またはフリーズしたノードへの接続は TCP の設定で打ち切る。
-primary_conninfo = 'host=$host user=replicator application_name=$name passfile=$passfile $tcp'
 # A commit waits for one standby. All nodes have the same list, because the active one is never its
 # own standby.
 # コミットは、いずれか 1 台の待機系を待つ。
 # 稼働系が自分の待機系になることはないため、全ノードで同じ一覧を使う。
 synchronous_standby_names = 'ANY 1 ($names)'
+$(include_agent_settings)
+E
+}
+
+include_agent_settings() {
+    cat <<E
+# The cluster writes primary_conninfo there, once it has compared this database with the active one.
+# クラスターは、このデータベースを稼働系と比較してから、このファイルに primary_conninfo を書く。
+include_if_exists '$agent_settings'
 E
 }
 
@@ -116,22 +67,18 @@ write_own_settings() {
     for node in $nodes; do
         names="$names${names:+, }\"${node%%=*}\"" count=$((count + 1))
     done
-    [ "$agent" = pgsqlms ] || [ "$count" = 2 ] ||
-        fail "nodes=\"$nodes\" has $count nodes, but agent=pgsql needs exactly two"
-    [ "$agent" = pgsql ] || [ "$count" -ge 3 ] ||
-        fail "nodes=\"$nodes\" has $count nodes, but agent=pgsqlms needs three; use agent=pgsql for two"
+    [ "$count" -ge 2 ] || fail "nodes=\"$nodes\" has one node, but the replication needs two or three"
     ! is_running || fail "A database is running in $data. Stop it first."
     make_directory "$data"
     make_directory "$own"
     socket=$(socket_setting)
     [ -z "$socket" ] || reserve_socket 5432
     replace_file "$own/node.conf" "$(printf '%s\n' "cluster_name = '$name'" "$socket")"
-    if [ "$agent" = pgsql ]; then
+    if is_pair; then
         # The alert agent runs in the group haclient.
         make_directory "$state" haclient 770
         empty_files_of_agent
     else
-        install_guard
         write_replication_settings
     fi
     replace_file "$own/pgpass" "$(pgpass_line)"
@@ -152,7 +99,14 @@ start_database() {
         fail "The database does not start: $(as_postgres cat "$log")"
 }
 
+# Prints a tenth of the volume in MB, and at least 1 GB. The kept WAL takes at most half of the free space.
+wal_to_keep() {
+    df -B 1M --output=size,avail "$data/pg_wal/" |
+        awk 'END { mb = $1 / 10 < 1024 ? 1024 : $1 / 10; printf "%.0f", mb < $2 / 2 ? mb : $2 / 2 }'
+}
+
 add_cluster_settings() {
+    keep_mb=$(wal_to_keep)
     append "$data/postgresql.conf" <<E
 # The virtual IP address arrives after the start.
 # 仮想 IP アドレスは、データベースの起動後に付く。
@@ -169,7 +123,7 @@ log_directory = '/var/log/postgresql'
 restart_after_crash = off
 # A standby may miss this much and still catch up.
 # 待機系の遅れがこの量までなら、再同期せずに追い付ける。
-wal_keep_size = 1GB
+wal_keep_size = ${keep_mb}MB
 # The active database ends the connection of a silent standby after this time.
 # 稼働系は、応答しない待機系との接続をこの時間で切る。
 wal_sender_timeout = 10s
@@ -180,7 +134,7 @@ wal_retrieve_retry_interval = 500ms
 include_if_exists '$own/node.conf'
 E
     # The agent would append these lines without a sync, and a power loss could then damage the file.
-    [ "$agent" != pgsql ] || append "$data/postgresql.conf" <<E
+    ! is_pair || append "$data/postgresql.conf" <<E
 include '$own/recovery.conf' # added by pgsql RA
 include '$own/rep_mode.conf' # added by pgsql RA
 E

@@ -6,7 +6,7 @@
 # This file exists while the data directory is exchanged.
 replacing=$own/replacing
 
-# Excludes the repair that runs before the cluster starts. The arguments are options of flock.
+# Excludes the repair that two nodes run before the cluster starts. The arguments are options of flock.
 hold_data() {
     create_lock /run/ocf-aws-postgresql-data.lock
     exec 6>/run/ocf-aws-postgresql-data.lock
@@ -19,11 +19,6 @@ is_half_made() {
 
 rejoin_before_cluster() {
     hold_data
-    # The agent pgsqlms would have the node fenced.
-    if [ "$agent" = pgsqlms ] && [ -e "$replacing" ] && is_half_made; then
-        fail "A new copy of the database was interrupted. Run: $(verb discard)" \
-            --ja "データベースの再同期が中断されています。次を実行してください: $(verb discard)"
-    fi
     if [ -n "$remote" ]; then rejoin_region 6>&-; else rejoin 6>&-; fi
 }
 
@@ -50,10 +45,8 @@ stop_standby() {
     started=$(last_start)
 }
 
-# The agent pgsqlms would have the node fenced for a database that has crashed.
 is_startable() {
-    [ -e "$data/PG_VERSION" ] && ! is_half_made && ! is_running || return 1
-    [ "$agent" = pgsql ] || is_new_copy || control_state | grep -q '^shut down'
+    [ -e "$data/PG_VERSION" ] && ! is_half_made && ! is_running
 }
 
 unbar() {
@@ -62,12 +55,15 @@ unbar() {
 
 bar_start() {
     begin_changes
-    [ "$in_cluster" = yes ] || return 0
-    trap 'data=${data%".$staging"}; ! is_startable || unbar' EXIT
-    trap 'exit 1' INT TERM PIPE
-    cibadmin --modify --scope constraints --xml-text "<constraints><rsc_location id=\"$bar\" rsc=\"db-clone\"
-        node=\"$name\" score=\"-INFINITY\" resource-discovery=\"never\"/></constraints>"
-    settle
+    if [ "$in_cluster" = yes ]; then
+        trap 'data=${data%".$staging"}; ! is_startable || unbar' EXIT
+        trap 'exit 1' INT TERM PIPE
+        cibadmin --modify --scope constraints --xml-text "<constraints><rsc_location id=\"$bar\" rsc=\"db-clone\"
+            node=\"$name\" score=\"-INFINITY\" resource-discovery=\"never\"/></constraints>"
+        settle
+    elif ! is_pair && corosync-cfgtool -s >/dev/null 2>&1; then
+        fail "The cluster was started meanwhile. Run this again." --ja "処理中にクラスターが起動されました。再実行してください。"
+    fi
     # A standby that has run meanwhile has confirmed commits which the new copy lacks.
     [ ! -e "$data" ] || [ "$(last_start)" = "$started" ] || fail "The database was started meanwhile. Run this again." \
         --ja "処理中にデータベースが起動されました。再実行してください。"
@@ -80,7 +76,7 @@ begin_replacing() {
 
 hand_back() {
     rm -f "$replacing"
-    [ -e "$drop_in" ] || install_drop_in
+    is_equipped || equip
     trap - EXIT
     unbar
     if [ "$in_cluster" = yes ]; then
@@ -122,7 +118,7 @@ examine_standby() {
             --ja "このノードではデータベースか Corosync が動いていますが、Pacemaker が応答しません。このノードでクラスターを起動してください。"
     fi
     if has_primary; then source=$primary_hosts; else silence=$(ask_primary '' 2>&1) || true; fi
-    if [ "$agent" = pgsqlms ] && ! has_got ban && streams yes && ! streams no; then
+    if ! is_pair && ! has_got ban && streams yes && ! streams no; then
         unchanged "$name is the only standby that replicates, so commits would wait. First bring the other one back." \
             --ja "レプリケーション中の待機系は $name だけのため、停止するとコミットが待たされます。先にもう一方の待機系を復旧してください。"
     fi
@@ -144,7 +140,7 @@ is_synchronous() {
     ! has_left_cluster || fail "The cluster has stopped the database of $name. See: ocf-aws status" \
         --ja "クラスターが $name のデータベースを停止しました。ocf-aws status を確認してください"
     [ "$(sql 'SELECT status FROM pg_stat_wal_receiver' 2>/dev/null)" = streaming ] || return 1
-    [ "$agent" = pgsqlms ] || [ "$(value "$attr_status" "$name")" = HS:sync ]
+    ! is_pair || [ "$(value "$attr_status" "$name")" = HS:sync ]
 }
 
 # The active database removes old WAL, without which a standby would try for ever.
@@ -196,7 +192,7 @@ name_new_place() {
         --ja "以前のボリュームを再びマウントすると、これ以降のコミットが見えなくなります。"
 }
 
-# A volume that is not mounted looks like a new one. The drop-in shows on the root volume that there was data.
+# A volume that is not mounted looks like a new one. Only the root volume shows that there was data.
 require_own_volume() {
     for point in $(findmnt --fstab --list --noheadings --output TARGET); do
         case "$data/ $own/" in "$point"/* | *" $point"/*)
@@ -205,7 +201,7 @@ require_own_volume() {
             ;;
         esac
     done
-    is_empty "$data" && [ -e "$drop_in" ] && [ ! -e "$replacing" ] && [ ! -e "$passive" ] || return 0
+    is_empty "$data" && is_equipped && [ ! -e "$replacing" ] && [ ! -e "$passive" ] || return 0
     [ "$1" = discard ] ||
         unchanged "The database in $data is gone. Mount its volume. If that is lost for good, run: $(verb discard)" \
             --ja "$data にデータベースがありません。ボリュームをマウントしてください。復旧できない場合は、次を実行してください: $(verb discard)"
@@ -221,7 +217,7 @@ copy_in_place() {
     each_tablespace check_tablespace
     require_room_in_place
     begin_replacing
-    [ "$agent" = pgsqlms ] || create_durably "$lock"
+    ! is_pair || create_durably "$lock"
     create_durably "$rewinding"
     erase_tablespaces "$data"
     find "$data/" -xdev -mindepth 1 -delete
@@ -237,7 +233,7 @@ copy_standby() {
     is_empty "$data" || need consent:erase name_erased
     stop_standby
     say "copying the database on $source" --ja "$source からデータベースをコピーしています"
-    [ "$agent" = pgsqlms ] || empty_files_of_agent
+    ! is_pair || empty_files_of_agent
     if is_renamable; then replace_data "$source"; else copy_in_place; fi
     hand_back
 }
@@ -255,7 +251,7 @@ repair_standby() {
     bar_start
     remove_stale_locks
     protect_socket
-    "rejoin_$agent" 6>&- 8>&-
+    if is_pair; then rejoin_of_two; else rejoin_of_three; fi 6>&- 8>&-
     [ -z "$source" ] || require_wal
     hand_back
 }

@@ -169,7 +169,7 @@ grant() {
 # start_hidden SECONDS OPTIONS: start the database as a standby that has no source, and that nobody can reach.
 start_hidden() {
     as_postgres "$programs/pg_ctl" -D "$data" -l "$own/passive.log" -w -t "$1" --silent start \
-        -o "-c listen_addresses= -c unix_socket_directories=$own $offline $2"
+        -o "-c listen_addresses= -c unix_socket_directories=$own -c primary_conninfo= $2"
 }
 
 # The cluster starts a database as a standby, and waits for it to accept connections. It never does if the WAL ends

@@ -2,7 +2,7 @@
 # --- what the databases of two regions say of themselves ------------------------------------------
 # decide/descriptions.h has the format of a description.
 
-patience='connect_timeout=4 tcp_user_timeout=5000 keepalives_idle=2 keepalives_interval=1'
+patience="connect_timeout=4 tcp_user_timeout=5000 keepalives_idle=2 keepalives_interval=1 $unverified"
 
 # A passive node that has served was told the end of its WAL at its start. For a copy it is what it has
 # replayed, or received while the replay is paused, and only the name of that segment has the timeline.

@@ -89,7 +89,7 @@ record_promotion() {
 # Returns whether this standby replays what the active database of the cluster sends it.
 replays_active() {
     _sent=$(sql "SELECT sender_host, flushed_lsn FROM pg_stat_wal_receiver WHERE status = 'streaming'") || return 1
-    case " $nodes =$active " in *" $(active_node)=${_sent% *} "* | *" =${_sent% *} ") ;; *) return 1 ;; esac
+    case " $nodes " in *" $(active_node)=${_sent% *} "*) ;; *) return 1 ;; esac
     sleep 1
     [ -n "$_sent" ] && [ "$(sql "SELECT pg_last_wal_replay_lsn() >= '${_sent#* }'")" = t ]
 }

@@ -60,7 +60,7 @@ accept_if_caught_up() {
     [ -n "$_sender" ] || return 0
     _theirs=$(query as_postgres timeout 5 "$programs/psql" -XAtw -c "SELECT
         $(position_sql 'left(pg_walfile_name(lsn), 8)' lsn) FROM pg_current_wal_flush_lsn() lsn" \
-        "host=$_sender user=replicator dbname=postgres passfile=$own/pgpass") || return $?
+        "host=$_sender user=replicator dbname=postgres passfile=$own/pgpass sslrootcert=/nonexistent sslcert=/nonexistent") || return $?
     for _pause_s in 0 1; do
         sleep "$_pause_s"
         _ours=$(sql "SELECT $(position_sql 'to_hex(received_tli)' flushed_lsn) $_receiver") || return $?

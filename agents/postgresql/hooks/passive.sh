@@ -1,6 +1,11 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # --- the monitor of a passive node ----------------------------------------------------------------
 
+admit() {
+    install -d -m 755 "$run"
+    ln -sf "$own/pgpass" "$admission"
+}
+
 # Starts the standby, which replicates from an address or from none. After a rewind it may need long to
 # accept connections, so the next monitors look at that.
 start_passive() {

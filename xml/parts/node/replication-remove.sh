@@ -18,6 +18,6 @@ if is_removing && grep -qsxF "data=$pg_data" /etc/ocf-aws/postgresql.conf; then
             plan_file "$pg_kept/$file" 600 "$(cat "/etc/ocf-aws/$file")" "for a later setup with this data"
     done
     ! has_data || plan_file "$left_identity" 600 "$(identity_of "$pg_data" "$pg_data")" "to recognize this data under another name"
-    plan_deletion /etc/ocf-aws/postgresql.password /etc/ocf-aws/postgresql.conf
+    plan_deletion /etc/ocf-aws/postgresql.had-data /etc/ocf-aws/postgresql.password /etc/ocf-aws/postgresql.conf
     note "the data stays in $pg_data"
 fi

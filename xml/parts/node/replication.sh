@@ -7,10 +7,7 @@ setting_of() {
 }
 
 require_same_database() {
-    kept='agent nodes programs data remote replica ticket'
-    # The standbys of three nodes replicate through the address.
-    ! grep -qx agent=pgsqlms postgresql.conf || kept="$kept active"
-    for key in $kept; do
+    for key in nodes programs data remote replica ticket; do
         [ "$(setting_of "$pg_settings" "$key")" = "$(setting_of postgresql.conf "$key")" ] ||
             fail "the database has $key=$(setting_of "$pg_settings" "$key") in $pg_settings, which cannot change to" \
                 "$(setting_of postgresql.conf "$key"). Run ocf-aws setup with the former value; or remove the service," \
@@ -23,11 +20,11 @@ is_removed_database() {
 }
 
 require_former_settings() {
-    for key in agent nodes network active programs; do
+    for key in nodes network active programs; do
         former=$(setting_of "$pg_kept/postgresql.conf" "$key")
         [ "$former" = "$(setting_of postgresql.conf "$key")" ] ||
             fail "the database in $pg_data was removed with $key=$former, and is unchanged.
-  Set it up with the former value; --clients, and --ip on two nodes, can change once the cluster has it.
+  Set it up with the former value; --clients and --ip can change once the cluster has it.
   Or, if $first_node was the last active node, import it. Run on each node: $how_to_discard
   and then: ocf-aws setup --name $name --import $pg_aside"
     done
@@ -68,7 +65,7 @@ plan_file "$pg_settings" 644 "$new_settings" "the settings of the replication"
 plan_lines_of "$lines" /usr/libexec/ocf-aws/postgresql prepare
 # An interrupted import still needs this record.
 ! grep -qsxF "data=$pg_data" "$left_identity" || plan_deletion "$left_identity"
-# After a removal the databases are as after a stop of the whole cluster.
-if has_data && ! is_configured && [ ! -e "$pg_settings" ]; then
+# After a removal the databases are as after a stop of the whole cluster. The agent of three nodes examines them itself.
+if [ "$node_count" = 2 ] && has_data && ! is_configured && [ ! -e "$pg_settings" ]; then
     change "~ database in $pg_data: examined as at a start of the cluster" /usr/libexec/ocf-aws/postgresql rejoin
 fi
