@@ -19,6 +19,7 @@
   <add name="node_ports" value="tcp/5432"/>
   <add name="node_names" each="n,a in nodes" value="{n}"/>
   <add name="node_addresses" each="n,a in nodes" value="{a}" join=","/>
+  <set name="has_own_agent" value="yes" if="node_count=3"/>
   <set name="has_paf" cib="resources//primitive[@id='db'][@type='pgsqlms']"/>
   <refuse if="has_paf" en="The database db still has the agent of an earlier version; first run: ocf-aws upgrade"
     ja="データベース db は以前のバージョンのエージェントを使っています。先に実行してください: ocf-aws upgrade"/>
@@ -167,7 +168,7 @@
 
   <step of="node" file="replication-facts.sh" rank="3" uses="volume"/>
   <step of="node" file="replication-remove.sh" rank="4" uses="programs"/>
-  <step of="node" file="replication.sh" rank="60" uses="name first_node node_count volume import" en="the database: created or imported on the first node, copied on the others" ja="データベースの準備 (最初のノードで作成または取り込み、他のノードへ複製)"/>
+  <step of="node" file="replication.sh" rank="60" uses="name first_node has_own_agent volume import" en="the database: created or imported on the first node, copied on the others" ja="データベースの準備 (最初のノードで作成または取り込み、他のノードへ複製)"/>
   <step of="cluster" file="replication-facts.sh" rank="10" uses="volume"/>
   <step of="cluster" file="replication.sh" rank="50" uses="import" en="the database stops, for the cluster to start it" ja="クラスターに引き渡すためのデータベースの停止"/>
 </part>

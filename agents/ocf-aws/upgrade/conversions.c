@@ -4,6 +4,7 @@
 
 #include "upgrade/database.h"
 #include "upgrade/disk.h"
+#include "upgrade/paf.h"
 #include "upgrade/patch.h"
 
 #define PROGRAMS "/usr/libexec/ocf-aws/"
@@ -67,6 +68,20 @@ const struct conversion conversions[N_OUTDATED] = {
             {"use ocf:aws:postgresql, so that a wrong setting or a slow stop fences no node",
              "設定の誤りや停止の遅れでフェンシングしないよう、ocf:aws:postgresql を使う"},
             .edit = database_use_own_agent,
+            .needs_database_agent = true,
+        },
+    [OUTDATED_PAF_FILES] =
+        {
+            {"convert node.conf, and remove the wrappers for PAF and the drop-in of Corosync",
+             "node.conf を変換し、PAF 用のラッパーと Corosync のドロップインを削除する"},
+            .apply = paf_convert_files,
+            .is_early = true,
+        },
+    [OUTDATED_PAF] =
+        {
+            {"use ocf:aws:postgresql instead of PAF, once all nodes have converted their files",
+             "全ノードのファイルを変換した後、PAF の代わりに ocf:aws:postgresql を使う"},
+            .edit = paf_use_own_agent,
             .needs_database_agent = true,
         },
     [OUTDATED_DISK_HANDLER] =

@@ -13,6 +13,7 @@ struct conversion {
     enum status (*edit)(struct operation *op, const struct outdated *x, struct xml_document *patch);
     /* Change the files of this node. */
     enum status (*apply)(struct operation *op, const struct outdated *x);
+    bool is_early;             /* the CIB is changed only after `apply` has run on all nodes */
     bool needs_database_agent; /* all nodes must have the package ocf-aws-postgresql */
 };
 

@@ -9,6 +9,9 @@ META='ancestor-or-self::*/meta_attributes[not(rule)]/nvpair'
 # Pacemaker goes on monitoring a resource that is only unmanaged, and acts on those failures later.
 IS_IDLE="${META}[@name='maintenance'][$TRUE] or (${META}[@name='is-managed'][not($TRUE)] and
     not(@template or operations/op[@name='monitor'][not(@enabled='false')]))"
+# PAF stays installed, but the programs that have guarded its promotions are gone. See IS_PAF in verdict/outdated.c.
+IS_PAF="@id='db' and @type='pgsqlms' and (*/*[@value='/srv/postgresql-bin'] or
+    ancestor::configuration/constraints/*[@id=concat('demote-then-no-', @then)])"
 NO_MATCH=105
 
 root=${DPKG_ROOT-}
@@ -25,11 +28,11 @@ refuse() {
     say "No file was changed. To upgrade while the services run:
   1. With the cluster started on all nodes, run: crm_attribute --name maintenance-mode --update true
   2. Install this package${also:+ and $also} on all nodes.
-  3. Run: ocf-aws upgrade
+  3. Run on each node: ocf-aws upgrade
   4. Run: crm_attribute --name maintenance-mode --delete" "ファイルは変更していません。サービスを止めずにアップグレードする手順:
   1. 全ノードでクラスターを起動した状態で実行します: crm_attribute --name maintenance-mode --update true
   2. 全ノードにこのパッケージ${also:+と $also }をインストールします。
-  3. 実行します: ocf-aws upgrade
+  3. 各ノードで実行します: ocf-aws upgrade
   4. 実行します: crm_attribute --name maintenance-mode --delete"
     exit 1
 }
@@ -78,7 +81,7 @@ shipped >"$work/shipped"
 is_listed=yes
 installed >"$work/installed" || is_listed=no
 grep -vxFf "$work/shipped" "$work/installed" | grep -vE '^/usr/(share/(doc|man|licenses)|lib/\.build-id)(/|$)|^/\.$' \
-    >"$work/removed" || [ "$is_listed" = no ] || exit 0
+    >"$work/removed" || [ "$is_listed" = no ] || grep -q pgsqlms "$work/cib" || exit 0
 
 query "crm_config/*[not(rule)]/nvpair[@name='maintenance-mode'][$TRUE]"
 [ -z "$found" ] || exit 0
@@ -98,4 +101,9 @@ for id in $(attribute 'primitive|alert' id); do
         case $(attribute 'primitive|template' type) in pgsql | pgsqlms) also=ocf-aws-postgresql ;; esac
     done
 done
+query "resources//primitive[$IS_PAF][not($IS_IDLE)]"
+if [ -n "$found" ]; then
+    say "ocf-aws: this package replaces PAF, which db still uses." "ocf-aws: このパッケージは PAF を置き換えますが、db がまだ使っています。"
+    is_used=yes also=ocf-aws-postgresql
+fi
 [ "$is_used" = no ] || refuse

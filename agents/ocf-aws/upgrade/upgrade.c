@@ -22,6 +22,7 @@ struct work {
     const char *resources;   /* that the CIB's steps change */
     const char *other_nodes; /* that have steps of their own */
     bool has_own_steps;      /* on the files of this node */
+    bool awaits_others;      /* the CIB's steps come after a step of another node */
 };
 
 static const struct outdated *
@@ -67,6 +68,7 @@ plan(struct operation *op, struct xml_document *patch, struct work *ret)
             ret->has_own_steps = true;
         } else {
             ret->other_nodes = pool_add_word(ret->other_nodes, x->node);
+            ret->awaits_others = ret->awaits_others || conversions[x->kind].is_early;
         }
     }
     return STATUS_OK;
@@ -145,6 +147,26 @@ convert_own_files(struct operation *op)
     return STATUS_OK;
 }
 
+/* The old agents do not work with the converted files, so nothing else may hold up the CIB. */
+static enum status
+take_early_steps(struct operation *op, const char *agreed)
+{
+    for (const struct outdated *x = list_steps(op); x->resource != nullptr; x++) {
+        if (conversions[x->kind].is_early && is_own(op, x) &&
+            strstr(agreed, describe(op, x)) != nullptr) {
+            const char *obstacle = find_obstacle(op);
+
+            if (obstacle != nullptr) {
+                return operation_give_up(op, obstacle);
+            }
+            STEP(operation_begin(op, TEXT(op, "converting the files of this node",
+                                          "このノードのファイルを変換しています")));
+            STEP(conversions[x->kind].apply(op, x));
+        }
+    }
+    return operation_look(op);
+}
+
 /* Another node may have done some of the agreed work while this one has waited for its turn. */
 static enum status
 convert(struct operation *op, const char *agreed, struct work *ret)
@@ -154,6 +176,7 @@ convert(struct operation *op, const char *agreed, struct work *ret)
 
     STEP(operation_take_turn(op, ""));
     STEP(ret->resources[0] == '\0' ? STATUS_OK : maintenance_await_rest(op));
+    STEP(take_early_steps(op, agreed));
     STEP(plan(op, patch, ret));
     for (const char **line = pool_split(ret->lines, "\n"); *line != nullptr; line++) {
         if (strstr(agreed, *line) == nullptr || maintenance_is_unfinished(op->o.cib)) {
@@ -162,7 +185,7 @@ convert(struct operation *op, const char *agreed, struct work *ret)
         }
     }
     obstacle = ret->resources[0] == '\0' ? nullptr : find_obstacle(op);
-    if (ret->resources[0] != '\0' && obstacle == nullptr) {
+    if (ret->resources[0] != '\0' && obstacle == nullptr && !ret->awaits_others) {
         STEP(operation_begin(op, TEXT(op, "converting the configuration, in maintenance mode",
                                       "メンテナンスモードで設定を変換しています")));
         STEP(maintenance_change(op, patch, ret->resources));
@@ -220,7 +243,8 @@ upgrade(struct operation *op)
     if (obstacle != nullptr && (op->is_dry_run || !work.has_own_steps)) {
         return operation_give_up(op, obstacle);
     }
-    if (!op->is_dry_run && (work.resources[0] != '\0' || work.has_own_steps)) {
+    if (!op->is_dry_run &&
+        ((work.resources[0] != '\0' && !work.awaits_others) || work.has_own_steps)) {
         STEP(operation_ask_consent(op));
         STEP(convert(op, work.lines, &work));
     }

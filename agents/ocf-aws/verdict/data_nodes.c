@@ -43,7 +43,7 @@ data_nodes_check(struct overview *o)
         xml_select_all(o->cib->nodes, "node[not(@type='remote')]");
     OCF_FREE const struct xml_node **unconfined = xml_select_all(
         o->cib->resources, "clone[not(meta_attributes/*[@name='clone-max'])]/primitive"
-                           "[*/nvpair[@value='/srv/postgresql-bin']][../../../nodes/node[4]]");
+                           "[@id='db'][@type='postgresql'][../../../nodes/node[4]]");
     OCF_FREE const struct xml_node **bars =
         xml_select_all(o->cib->root, "constraints/*[@id=concat('db-unfinished-on-', @node)]");
 

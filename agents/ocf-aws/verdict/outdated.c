@@ -8,10 +8,16 @@
 
 #define IS_DISK "self::*[@type='drbd']"
 
+/* The database of three nodes. That of 0.2.0 has the plain bindir, and always this order. */
+#define IS_PAF                                                                                     \
+    "self::*[@id='db'][@type='pgsqlms'][*/*[@value='/srv/postgresql-bin'] or "                     \
+    "ancestor::configuration/constraints/*[@id = concat('demote-then-no-', @then)]]"
+
 struct look {
     const char *path;        /* XPath from the primitive to the old form */
     const char *findings[2]; /* if there are any, a node must report one of them too */
     const char *optional;    /* XPath from the primitive, if its conversion can wait */
+    const char *done;        /* a node with this permanent attribute has been converted */
     bool is_on_node;
 };
 
@@ -46,6 +52,8 @@ static const struct look looks[N_OUTDATED] = {
                     "parent::group/*/*/*[@name='device'][starts-with(@value, '/dev/drbd')] or "
                     "*/*[@name='psql'][@value='/usr/libexec/ocf-aws/postgresql-query']]",
         },
+    [OUTDATED_PAF_FILES] = {.path = IS_PAF, .done = PAF_CONVERTED, .is_on_node = true},
+    [OUTDATED_PAF] = {.path = IS_PAF},
     [OUTDATED_DISK_HANDLER] =
         {
             .path = IS_DISK,
@@ -98,6 +106,11 @@ look_at(const struct overview *o, struct outdated x, struct outdated **list, siz
     for (size_t i = 0; nodes[i] != nullptr; i++) {
         const char *node = cib_attribute(nodes[i], "name");
 
+        if (look->done != nullptr &&
+            xml_select(o->cib->nodes, "node[@uname='%s']/*/nvpair[@name='%s']", node, look->done) !=
+                nullptr) {
+            continue;
+        }
         if (look->findings[0] == nullptr || is_reported(o, &x, node)) {
             x.node = look->is_on_node ? node : "";
             ARRAY_PUSH(list, n, &x);

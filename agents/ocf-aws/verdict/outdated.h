@@ -16,6 +16,8 @@ enum outdated_kind {
     OUTDATED_VOLUME_CHECK,
     OUTDATED_NGINX_MONITOR,
     OUTDATED_DATABASE_ON_DISK,
+    OUTDATED_PAF_FILES,
+    OUTDATED_PAF,
     OUTDATED_DISK_HANDLER,
     OUTDATED_DISK_SECRET,
     N_OUTDATED,
@@ -28,6 +30,9 @@ struct outdated {
     const char *node;                /* whose files have the old form; "" for the CIB */
     bool is_optional;                /* `status` does not ask for its conversion */
 };
+
+/* A node has this permanent attribute between the conversions of its files and of the resource. */
+#define PAF_CONVERTED "db-converted"
 
 /* `upgrade` keeps this property from its change of the CIB until Pacemaker has taken that in. */
 #define UPGRADE_RECORD           "ocf-aws-upgrade"

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-# --- from PAF to ocf:aws:postgresql; see agents/ocf-aws/upgrade/paf.c ------------------------------
+# --- from PAF to ocf:aws:postgresql; see agents/ocf-aws/upgrade/paf.h ------------------------------
 
 # PAF has found its programs here.
 former_bindir=/srv/postgresql-bin
@@ -49,27 +49,42 @@ convert_files() {
     replace_by_link "$copy" postgresql
 }
 
-# PAF must not act on converted files, and the new agent refuses to start a database that names its source.
+# PAF must not act on converted files, even if the operator ends maintenance mode too early.
+hold_clone() {
+    cibadmin --modify --xml-text '<clone id="db-clone"><meta_attributes id="db-clone-convert" score="INFINITY">
+        <nvpair id="db-clone-convert-maintenance" name="maintenance" value="true"/></meta_attributes></clone>'
+    settle
+}
+
+# The cluster would demote a database without a score, and the new agent sets one only in its first monitor.
+copy_score() {
+    score=$(crm_attribute --node "$name" --name "$attr_score" --lifetime forever --query --quiet --default=-INFINITY)
+    crm_attribute --node "$name" --name "$attr_score" --lifetime reboot --update="$score"
+}
+
 convert() {
     run_alone
-    crm_mon --output-as=xml | grep '<clone id="db-clone"' | grep -q ' managed="false"' ||
-        fail "Nothing was changed. First run: crm_attribute --name maintenance-mode --update true" \
-            --ja "何も変更していません。先に実行してください: crm_attribute --name maintenance-mode --update true"
-    [ -x "$native_agent" ] || fail "Nothing was changed. This node lacks $native_agent. Install the package ocf-aws-postgresql." \
-        --ja "何も変更していません。このノードに $native_agent がありません。パッケージ ocf-aws-postgresql をインストールしてください。"
-    if is_copy "$copy"; then take_settings; fi
-    read_settings
-    name=$(own_name)
-    ! as_postgres grep -qsiE '^\s*primary_conninfo' "$data/postgresql.conf" "$data/postgresql.auto.conf" ||
-        fail "The cluster sets primary_conninfo. Remove it from postgresql.conf and postgresql.auto.conf in $data." \
-            --ja "primary_conninfo はクラスターが設定します。$data の postgresql.conf と postgresql.auto.conf から削除してください。"
-    begin_changes
-    convert_files
-    crm_attribute --node "$name" --name "$attr_converted" --update true
+    has_paf || fail "There is nothing to convert: the resource db does not use PAF."
+    # A node that was added later has no database.
+    if [ -e "$settings" ] || [ -e "$copy" ] || [ -e "$drop_in" ]; then
+        if is_copy "$copy"; then take_settings; fi
+        read_settings
+        name=$(own_name)
+        [ -e "$own/node.conf" ] || fail "There is no $own/node.conf. Mount its volume." \
+            --ja "$own/node.conf がありません。ボリュームをマウントしてください。"
+        ! as_postgres grep -qsiE '^\s*primary_conninfo' "$data/postgresql.conf" "$data/postgresql.auto.conf" ||
+            fail "The cluster sets primary_conninfo. Remove it from postgresql.conf and postgresql.auto.conf in $data." \
+                --ja "primary_conninfo はクラスターが設定します。$data の postgresql.conf と postgresql.auto.conf から削除してください。"
+        begin_changes
+        hold_clone
+        convert_files
+        copy_score
+    fi
+    crm_attribute --node "$(crm_node --name)" --name "$attr_converted" --update true
 }
 
 # Prints bindir and nodes for the resource, each on a line.
 print_parameters() {
-    read_settings
+    if is_copy "$copy"; then read_copy; else read_settings; fi
     printf '%s\n' "$programs" "$nodes"
 }

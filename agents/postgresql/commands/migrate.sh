@@ -13,10 +13,15 @@ print_setting() {
     printf "%s='%s'\n" "$1" "$(printf %s "$2" | sed "s/'/'\\\\''/g")"
 }
 
-# Writes the settings and the password of the copy, which assigns them before its first function.
+# The copy assigns its settings before its first function.
+read_copy() {
+    eval "$(sed '/^[a-z_]*() {$/,$d' "$copy")"
+}
+
+# Writes the settings and the password of the copy.
 take_settings() (
     places="$own $replicated"
-    eval "$(sed '/^[a-z_]*() {$/,$d' "$copy")"
+    read_copy
     [ "$own $replicated" = "$places" ] ||
         fail "Nothing was changed. $copy uses \"$own $replicated\", but the installed program uses \"$places\"." \
             --ja "何も変更していません。$copy は \"$own $replicated\" を使いますが、インストール済みのプログラムは \"$places\" を使います。"
