@@ -126,7 +126,7 @@ def configure(lab: Lab, node: str, password: str = "password-of-the-lab", **sett
 
 
 def settings_for_nodes(lab: Lab) -> dict[str, str]:
-    """Return the settings that follow from the nodes of a lab."""
+    """Return the settings that follow from the nodes of a lab. Only the releases need `agent`."""
     nodes = lab.topology.nodes
     return {
         "agent": "pgsql" if len(nodes) == 2 else "pgsqlms",
@@ -319,8 +319,10 @@ def _freeze_until_off(lab: Lab, active: str, others: list[str]) -> None:
     opened a new one, which the kernel of the frozen node accepts.
     """
 
+    source = f"{lab.topology.member(active).enis[0].ip}:5432"
+
     def connections(node: str) -> set[str]:
-        found = lab.exec(node, "ss", "-Htn", "state", "established", "dst", VIP).stdout
+        found = lab.exec(node, "ss", "-Htn", "state", "established", "dst", source).stdout
         return {line.split()[2] for line in found.splitlines()}
 
     before = {node: connections(node) for node in others}

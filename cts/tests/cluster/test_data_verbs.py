@@ -121,16 +121,3 @@ def test_start_needs_the_node_on_which_the_data_was_stopped(nodes):
     for what in ("db", "--all"):
         assert f"stopped on {active.name}" in standby.refusal(f"ocf-aws start {what}")
     active.sh("ocf-aws undrain; ocf-aws start db")
-
-
-def test_stop_relaxes_the_order_of_earlier_versions(nodes):
-    if len(nodes) == 2:
-        pytest.skip("only three nodes have that order")
-    query = "cibadmin --query --scope=constraints"
-    nodes[0].sh(
-        f"""{query} | sed '/demote-then-no/s/ kind="Optional"//' | cibadmin -R -o constraints -p"""
-    )
-    said = nodes[0].sh("ocf-aws stop db; ocf-aws start db")
-    assert "makes it optional" in said
-    orders = [line for line in nodes[0].sh(query).splitlines() if "demote-then-no" in line]
-    assert ["Optional" in line for line in orders] == [True]

@@ -42,9 +42,8 @@ def client(running):
 
 def set_up(cluster, **settings):
     pairs = " ".join(f"{node.name}={node.address}" for node in cluster)
-    agent = "pgsql" if len(cluster) == 2 else "pgsqlms"
     for node in cluster:
-        configure(node.lab, node.name, PASSWORD, agent=agent, nodes=pairs, **settings)
+        configure(node.lab, node.name, PASSWORD, agent="pgsql", nodes=pairs, **settings)
 
 
 def two_regions(nodes, **settings):
@@ -239,14 +238,12 @@ def test_application_on_the_active_node_is_admitted(nodes):
 
 def test_queries_ignore_the_search_path_of_the_database(nodes):
     first = nodes[0]
-    set_up(nodes[:3])
     first.sh(FOUND)
     first.sql("""CREATE FUNCTION public.pg_is_in_recovery() RETURNS bool RETURN true;
         ALTER DATABASE postgres SET search_path = public, pg_catalog""")
     query = "SELECT pg_is_in_recovery()"
     assert first.sql(query) == "t"
     assert first.sh(inside(f"sql '{query}'")) == "f\n"
-    assert first.sh(f"pg /srv/postgresql-bin/psql -h /tmp -Atc '{query}'") == "f\n"
 
 
 @pytest.mark.parametrize("name", ["node.conf", "pgpass", "pgpass.new", "other"])
@@ -336,18 +333,36 @@ def test_link_that_a_cleaner_has_removed_returns(nodes):
     assert nodes[0].sql("SELECT 1") == "1"
 
 
-def test_source_address_toward_the_virtual_one_is_checked(nodes):
-    script = f"""trap 'ip address del 10.0.2.77/32 dev eth0' EXIT; ip address add 10.0.2.77/32 dev eth0
-        ip route add {VIP} via 10.0.2.1 src 10.0.2.77; agent=pgsqlms; require_admitted_source"""
-    assert f"reaches {VIP} from 10.0.2.77" in nodes[0].refusal(inside(script))
-
-
 def test_server_of_another_user_is_not_believed(nodes):
     nodes[0].sh(f"""install -d -o nobody /srv/other; {NOBODY} initdb -N -U postgres /srv/other
         {NOBODY} pg_ctl -D /srv/other -l /dev/null -o '-k /tmp' start""")
     done = nodes[0].attempt(inside("sql 'SELECT 1'"))
     nodes[0].sh(f"{NOBODY} pg_ctl -D /srv/other stop")
     assert "requirepeer" in done.stderr
+
+
+def test_one_region_replicates_over_tls(nodes):
+    first, second, *_ = nodes
+    first.sh(FOUND)
+    assert admits(first, second, "replication=true sslmode=require")
+    assert not admits(first, second, "replication=true sslmode=disable")
+
+
+def test_import_does_without_tls_if_that_would_change_its_rules(nodes):
+    first, second, *_ = nodes
+    existing(first, "hostnossl all all all scram-sha-256")
+    done = first.attempt(FOUND)
+    assert (done.returncode, "replicate without TLS" in done.stderr) == (0, True)
+    assert admits(first, second, "replication=true sslmode=disable")
+
+
+@pytest.mark.parametrize(("size", "kept_mb"), [("50G", 5120), ("5G", 1024), ("600M", 280)])
+def test_kept_wal_follows_the_size_of_the_volume(nodes, size, kept_mb):
+    set_up(nodes[:2], data="/srv/volume/postgresql")
+    nodes[0].sh(f"mkdir /srv/volume; mount -t tmpfs -o size={size},mode=755 none /srv/volume")
+    nodes[0].sh(CREATE)
+    found = nodes[0].sql("SELECT setting FROM pg_settings WHERE name = 'wal_keep_size'")
+    assert int(found) == pytest.approx(kept_mb, abs=10)
 
 
 def test_regions_need_tls_and_outlive_the_certificate(nodes):

@@ -12,6 +12,7 @@ from pathlib import Path
 
 import pytest
 from harness import postgresql_two_nodes as two_nodes
+from harness import status
 from harness.clusters import attribute
 from harness.lab_names import lab_name
 from harness.postgresql_two_nodes import switch
@@ -250,41 +251,36 @@ class TestThreeNodes:
         three.roles()
         three.check()
 
-    def test_database_with_other_records_does_not_start(self, three: Cluster) -> None:
+    def test_database_with_other_records_is_rewound_by_itself(self, three: Cluster) -> None:
         """It would acknowledge the commits of the new timeline without having them."""
         lab, (active, *others) = three.lab, three.roles()
         with stalled(lab, others[0]), stalled(lab, others[1]):
             three.patch(active)
         until(lambda: active_node(lab) in others, SETTLE_S, "a standby to be promoted", 1)
         lab.exec(active, "pcs", "node", "unstandby", active)
-        until(lambda: active in waiting(lab.cluster()), SETTLE_S, f"{active} to give a reason", 1)
-        assert "has records that the active database lacks" in waiting(lab.cluster())[active]
-        lab.exec(active, "crm_resource", "--wait")
-        assert "is running" not in lab.exec(active, SCRIPT, "rejoin").stdout
-        lab.exec(active, "crm_resource", "--cleanup")
         three.roles()
         three.check()
+        assert "wal-before-rewind" in lab.exec(active, "ls", "/srv").stdout
 
-    def test_database_that_keeps_crashing_moves(self, three: Cluster) -> None:
-        lab, (active, *others) = three.lab, three.roles()
-        streaming = "SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming'"
-
-        def serves() -> bool:
-            try:
-                return int(sql(lab, active, streaming)) == len(others)
-            except LabError:  # the database is not back yet
-                return False
-
-        def has_moved() -> bool:
-            now = three.promoted()
-            if now == active and serves():
-                three.commit(active)
-                lab.exec(active, "sh", "-ec", CRASH)
-                until(lambda: not serves(), SETTLE_S, "the database to crash")
-            return now in others
-
-        until(has_moved, 2 * SETTLE_S, "another database to be promoted", 2)
-        three.check()
+    def test_restore_that_changes_no_id_is_noticed(self, three: Cluster) -> None:
+        """As on Xen. Only what the active database saw last shows that the standby has lost a commit."""
+        lab, (active, quick, slow) = three.lab, three.roles()
+        three.patch(quick)
+        lab.exec(quick, "cp", "-a", "/srv/postgresql", "/srv/snapshot")
+        lab.exec(quick, "pcs", "node", "unstandby", quick)
+        three.roles()
+        with stalled(lab, slow):
+            three.commit(active)
+            three.wait_recorded(active)
+            three.patch(quick)
+            with until_it_boots(lab, active):
+                lab.kill(active)
+            lab.kill(active)
+        lab.exec(quick, "sh", "-ec", "rm -r /srv/postgresql; mv /srv/snapshot /srv/postgresql")
+        lab.exec(slow, "pcs", "node", "unstandby", quick, "--wait", timeout_s=SETTLE_S)
+        three.wait_refusal(slow, f"commits may be only on {active};")
+        lab.repair()
+        assert three.check() == active
 
     def test_commits_that_the_operator_gives_up_are_not_rewound(self, three: Cluster) -> None:
         """This is the last test of the cluster, because a row is missing afterwards."""
@@ -299,9 +295,10 @@ class TestThreeNodes:
         three.wait_refusal(slow, "resume db --force")
         lab.exec(slow, SCRIPT, "resume", "--force")
         until(lambda: active_node(lab) == slow, SETTLE_S, f"{slow} to be promoted", 1)
-        refused = lab.exec(quick, SCRIPT, "rejoin", check=False)
-        assert refused.returncode == 1
-        assert "commits that the active one lacks" in refused.stdout
+        lab.exec(slow, "pcs", "node", "unstandby", quick)
+        until(lambda: "discard" in waiting(lab.cluster()).get(quick, ""), SETTLE_S, "a reason", 1)
+        refused = lab.exec(quick, "ocf-aws", "rejoin", "db", check=False, timeout_s=SETTLE_S)
+        assert "commits that the active one lacks" in refused.stderr
 
 
 @pytest.mark.parametrize("nodes", [2, 3])
@@ -324,10 +321,11 @@ def test_operator_names_the_copy_after_all_volumes_were_replaced(agents: Path, n
 
 
 def wait_restored(lab: Lab, node: str, value: str) -> None:
-    query = ["attrd_updater", "--query", "--name=db-restored"]
-    until(
-        lambda: f'value="{value}"' in lab.exec(node, *query, check=False).stdout, SETTLE_S, value, 1
-    )
+    def is_shown() -> bool:
+        findings = status.ask(lab, node, "check").findings
+        return any(each["id"] == "database-restored" and each["node"] == node for each in findings)
+
+    until(lambda: is_shown() == (value == "yes"), SETTLE_S, value, 1)
 
 
 @pytest.mark.parametrize("nodes", [2, 3])
@@ -391,9 +389,7 @@ def test_names_and_password_may_have_special_characters(agents: Path, nodes: int
         cluster.roles()
 
 
-def test_standby_with_other_records_never_connects_by_the_addresses_of_the_nodes(
-    agents: Path,
-) -> None:
+def test_standby_with_other_records_connects_only_after_its_rewind(agents: Path) -> None:
     """It runs before the promotion, when no database can say that its records are wrong."""
     with running("pgadmit", 3, agents, active="") as cluster:
         lab, (diverged, *others) = cluster.lab, cluster.roles()
@@ -407,12 +403,7 @@ def test_standby_with_other_records_never_connects_by_the_addresses_of_the_nodes
         lab.exec(heir, "pcs", "node", "unstandby", diverged)
         lab.exec(heir, "pcs", "resource", "enable", "db-clone")
         active = cluster.check()
-
-        def is_refused() -> bool:
-            return "has records that the active" in waiting(lab.cluster()).get(diverged, "")
-
-        until(is_refused, SETTLE_S, f"{diverged} to give a reason", 1)
-        cluster.commit(active)
+        cluster.roles()
         log = lab.exec(active, "sh", "-c", "cat /var/log/postgresql/*.log").stdout
-        connected = set(re.findall(r"replication connection authorized: .*_name=(\S+)", log))
-        assert connected == set(others) - {active}
+        sessions = re.findall(r"connection authorized: .*application_name=(\S+)", log)
+        assert "pg_rewind" in sessions[: sessions.index(diverged)]

@@ -171,10 +171,6 @@ def test_hooks_answer_for_a_standby_that_subtransactions_keep_closed(pair: Lab) 
     shell(pair, "n2", f"{PG_CTL} -W promote")
     until(lambda: ask(pair, "n2", ROLE, name="promote").stdout != "t\n", SETTLE_S, "the promotion")
     assert sql(pair, "n2", ROLE) == "f\n"
-    shell(pair, "n2", f"{PG_CTL} stop")
-    configure(pair, "n1", agent="pgsqlms")
-    said = shell(pair, "n1", f"{SCRIPT} rejoin; {programs()}/pg_controldata {DATA}")
-    assert "shut down in recovery" in said
 
 
 def test_agent_of_a_replicated_disk_takes_a_full_database_for_alive(pair: Lab) -> None:

@@ -23,11 +23,14 @@ from lab.state import LabError, until
 pytestmark = pytest.mark.long
 
 Cluster = tuple[Lab, Writer]
+# The agent of two nodes promotes with pg_ctl.
 BREAK_PROMOTION = r"""
 mkdir /srv/real; cp "$0/pg_ctl" /srv/real; ln -s "$0/postgres" /srv/real
 printf '#!/bin/sh\ncase $* in *promote) exit 1 ;; esac; exec /srv/real/pg_ctl "$@"' >/srv/broken
 chmod 755 /srv/broken; mount --bind /srv/broken "$0/pg_ctl"
 """
+SIGNAL = "/srv/postgresql/promote"
+BLOCK_PROMOTION = f"mkdir {SIGNAL}"
 
 
 @pytest.fixture(scope="module", params=[2, 3])
@@ -115,10 +118,11 @@ def are_online(lab: Lab) -> bool:
 def test_other_database_is_promoted_after_a_failed_promotion(cluster: Cluster) -> None:
     lab, _writer = cluster
     active, standby = roles(lab)
-    lab.exec(standby, "sh", "-ec", BREAK_PROMOTION, programs())
+    is_pair = len(lab.topology.nodes) == 2
+    lab.exec(standby, "sh", "-ec", BREAK_PROMOTION if is_pair else BLOCK_PROMOTION, programs())
     move(lab, active, standby)
     until(lambda: failures(lab), SETTLE_S, "the promotion to fail")
     change(lab, "--clear")
     assert server(cluster) != standby
-    lab.exec(standby, "umount", f"{programs()}/pg_ctl")
+    lab.exec(standby, *(["umount", f"{programs()}/pg_ctl"] if is_pair else ["rmdir", SIGNAL]))
     change(lab, "--cleanup")

@@ -38,7 +38,6 @@ FILES_OF_THREE = """\
 cp /usr/share/ocf-aws/scenarios/postgresql* .
 install -d /etc/ocf-aws
 cat >/etc/ocf-aws/postgresql.conf <<'EOF'
-agent=pgsqlms
 nodes="n1=10.0.2.10 n2=10.0.4.10 n3=10.0.6.10"
 network=10.0.0.0/16
 active=10.1.0.10
@@ -55,7 +54,7 @@ n1# /usr/libexec/ocf-aws/postgresql hand-over
 LOAD_THREE = "pcs cluster cib-push postgresql.xml scope=configuration\n"
 VALIDATE = "OCF_CHECK_LEVEL=10 crm_resource -r vip --validate\n"
 CHECK_THREE = "runuser -u postgres -- psql -h /tmp -c 'SELECT application_name, state FROM pg_stat_replication'\n"
-FILES_OF_TWO = FILES_OF_THREE.replace("pgsqlms", "pgsql").replace(" n3=10.0.6.10", "")
+FILES_OF_TWO = FILES_OF_THREE.replace(" n3=10.0.6.10", "")
 CREATE_TWO = """\
 n1# /usr/libexec/ocf-aws/postgresql prepare
 n2# /usr/libexec/ocf-aws/postgresql prepare

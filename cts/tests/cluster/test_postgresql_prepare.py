@@ -137,9 +137,7 @@ class TestCopyData:
 
 def test_prepare_shows_why_it_fails(agents: Path) -> None:
     mistakes = {
-        "allowed are pgsqlms and pgsql": {"agent": "paf"},
-        "needs three": {"agent": "pgsqlms"},
-        "needs exactly two": {"nodes": "n1=10.0.2.10 n2=10.0.4.10 n3=10.0.6.10"},
+        "needs two or three": {"nodes": "n1=10.0.2.10"},
         '"a,b=10.0.2.10"; allowed is NAME=ADDRESS': {"nodes": "a,b=10.0.2.10 n2=10.0.4.10"},
         'has "all"; allowed are addresses': {"network": "10.0.0.0/16 all"},
         "allowed is an absolute path": {"data": "/srv/it's"},
@@ -174,7 +172,7 @@ def test_prepare_goes_on_after_failures_and_replaces_a_node(agents: Path, tmp_pa
             configure(lab, node, network="10.0.0.0/16 10.1.0.0/24")
         with_failing(lab, "n1", "runuser", "*ON_ERROR_STOP*")
         with_failing(lab, "n1", "mv", "*incomplete*")
-        with_failing(lab, "n1", "systemctl", "*")
+        with_failing(lab, "n1", "mv", "*had-data*")
         succeeds(lab, "n1", "prepare")
         create_table(lab, "n1")
         assert "has not been copied to n2 n3" in refusal(lab, "n1", "hand-over")

@@ -54,7 +54,7 @@ def test_real_primary_keeps_serving_and_the_stray_is_copied_again(agents, tmp_pa
 
 
 def test_standby_is_not_rewound_against_a_stray(agents, tmp_path):
-    """In maintenance mode the stray stays writable, and its address comes before the active one."""
+    """The stray is writable when maintenance mode ends, and its address comes before the active one."""
     name = lab_name("straysrc")
     with written_cluster(name, 3, tmp_path / "client.jsonl", agents=agents) as (lab, writer):
         stray, active, standby = lab.topology.nodes
@@ -66,8 +66,11 @@ def test_standby_is_not_rewound_against_a_stray(agents, tmp_path):
         promote_by_hand(lab, stray)
         writer.wait_write()
         Node(lab, standby).sh("pg pg_ctl -D /srv/postgresql stop")
-        said = lab.exec(standby, SCRIPT, "rejoin", timeout_s=SETTLE_S).stdout
-        assert "the active database has all records of this one" in said
+        lab.exec(active, "pcs", "property", "set", "maintenance-mode=false")
+        lab.exec(active, "crm_resource", "--wait", timeout_s=SETTLE_S)
+        writer.wait_write()
+        assert "rewind" not in lab.exec(standby, "ls", "/srv").stdout
+        assert (active_node(lab), writer.losses(active)) == (active, [])
 
 
 def test_stray_is_not_promoted_and_is_no_second_node_unless_forced(agents, tmp_path):

@@ -14,7 +14,7 @@ setsid /run/pacemakerd -f --pid="$(pidof pacemakerd)" /dev/null </dev/null >/dev
 
 
 def test_stop_finds_the_daemon_among_processes_of_its_name() -> None:
-    """The agent pgsqlms runs `pacemakerd -$` in each action."""
+    """The agent pgsqlms of the releases runs `pacemakerd -$` in each action."""
     with Lab.running(lab_name("systemctl"), with_cluster=False) as lab:
 
         def pids() -> list[str]:

@@ -140,6 +140,24 @@ def test_handler_of_a_disk_counts(node):
     assert node.is_refused(HOOK)
 
 
+@pytest.mark.parametrize("maintenance", ["true", "false"])
+@pytest.mark.parametrize(
+    ("bindir", "order", "is_ours"),
+    [
+        ("/srv/postgresql-bin", "own", True),
+        ("/usr/bin", "demote-then-no-db", True),
+        ("/usr/bin", "own", False),
+    ],
+)
+def test_database_of_paf_counts_although_its_agent_stays(node, bindir, order, is_ours, maintenance):
+    paf = other(bindir, agent="pgsqlms").replace('id="r"', 'id="db"')
+    constraint = f'<constraints><rsc_order id="{order}" first="db" then="db"/></constraints>'
+    node.save(cib(paf, maintenance).replace("<constraints/>", constraint))
+    said = node.install("2").stderr
+    assert ("replaces PAF" in said) == (is_ours and maintenance == "false")
+    assert (node.root / AGENT).exists() == ("ocf-aws-postgresql on all nodes" in said)
+
+
 def test_node_without_a_cluster_is_upgraded(node):
     assert not node.is_refused(None)
 

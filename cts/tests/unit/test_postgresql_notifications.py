@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The wrappers of the agents for PostgreSQL pass on the notifications that these agents need."""
+"""The wrapper of the agent pgsql passes on the notifications that this agent needs."""
 
 import subprocess
 from pathlib import Path
@@ -19,18 +19,7 @@ def is_passed_on(root: Path, agent: str, notification: str, **given: str) -> boo
     return subprocess.check_output([BUILD / "provider" / agent, "notify"], env=env) == b"notify\n"
 
 
-@pytest.mark.parametrize("operation", ["demote", "stop"])
-@pytest.mark.parametrize(("nodes", "expected"), [("n1", True), ("n2 n1", True), ("n11", False)])
-def test_pgsqlms_can_recover_its_own_database(
-    tmp_path: Path, operation: str, nodes: str, expected: bool
-) -> None:
-    given = {"bindir": "/srv/postgresql-bin", f"CRM_meta_notify_{operation}_uname": nodes}
-    assert is_passed_on(tmp_path, "pgsqlms", f"pre-{operation}", **given) == expected
-    assert not is_passed_on(tmp_path, "pgsqlms", f"post-{operation}", **given)
-
-
-def test_agents_compare_the_databases_where_nothing_else_does(tmp_path: Path) -> None:
-    assert is_passed_on(tmp_path, "pgsqlms", "pre-promote", bindir="/usr/bin")
+def test_pgsql_compares_the_databases_where_nothing_else_does(tmp_path: Path) -> None:
     assert is_passed_on(tmp_path, "pgsql", "pre-promote", node_list="n1 n2 n3")
     assert not is_passed_on(tmp_path, "pgsql", "pre-promote", node_list="n1 n2")
 

@@ -275,7 +275,7 @@ def test_removed_database_keeps_its_password_and_names_its_settings(steps):
     steps.write("kept/postgresql.password", "first\n")
     steps.write("password", "second\n")
     steps.write("postgresql", "#!/bin/sh\n").chmod(0o755)
-    facts = "configured='' volume=$PWD/db pg_kept=kept; require_free_port() { :; }"
+    facts = "configured='' has_own_agent='' volume=$PWD/db pg_kept=kept; require_free_port() { :; }"
     names = "node/helpers", "node/replication-facts", "node/replication"
     steps.write("postgresql.conf", settings.replace("/16", "/24"))
     assert "removed with network=10.0.0.0/16" in steps.run(facts, *names, code=1)

@@ -46,10 +46,10 @@ def postgresql(commands: str) -> str:
     """Return a script that runs commands with the functions of the program postgresql."""
     parts = [
         PROGRAMS / f"postgresql/{name}.sh"
-        for name in ("state", "say", "base", "common", "dialogue")
+        for name in ("state", "say", "base", "common", "dialogue", "access")
     ]
     parts += sorted(PROGRAMS.glob("postgresql/*/*.sh"))
-    settings = "name=n1 nodes='n1=10.0.2.10' ticket=db remote='' agent=pgsql libexec=/programs"
+    settings = "name=n1 nodes='n1=10.0.2.10 n2=10.0.4.10' ticket=db remote='' libexec=/programs"
     files = [f". {part}" for part in parts]
     return "\n".join([settings, *files, f"decide_program={DECIDE}", commands])
 
@@ -58,10 +58,6 @@ def postgresql(commands: str) -> str:
 @pytest.mark.parametrize(
     ("attribute", "commands"),
     [
-        *(
-            pytest.param(attribute, "judge >/dev/null; :", id=f"promotion, {attribute}")
-            for attribute in ("db-seen", "db-position", "db-promotion", "db-restored", "db-forced")
-        ),
         pytest.param("db-position", "withdraw db-position n1", id="withdrawal"),
         pytest.param("aws-copy-db-copy", "has_promoted() { false; }; is_released", id="release"),
         pytest.param("db-position", f"{ALONE}; require_all_commits", id="resume"),
@@ -99,10 +95,9 @@ def test_postgresql_decides_nothing_without_the_cib(commands: str, tmp_path: Pat
     assert "The cluster does not run" in done.stderr
 
 
-@pytest.mark.parametrize("function", ["judge", "require_all_commits", "compare_with_primary"])
-def test_postgresql_takes_no_failure_of_decide_for_a_verdict(function: str, tmp_path: Path) -> None:
+def test_postgresql_takes_no_failure_of_decide_for_a_verdict(tmp_path: Path) -> None:
     facts = f"{ALONE}; wal_end() {{ :; }}; exchange_records() {{ :; }}; decide_program=./decide"
-    script = postgresql(f"{facts}; if {function}; then echo yes; else echo no; fi")
+    script = postgresql(f"{facts}; if require_all_commits; then echo yes; else echo no; fi")
     done = run(tmp_path, script, attrd_updater=attrd("none", CONFIG), decide="echo yes; exit 9")
     assert (done.returncode, done.stdout) == (9, "")
 
@@ -127,23 +122,6 @@ def test_node_with_capitals_has_the_attributes_of_its_agent(tmp_path: Path) -> N
     given = "name=PGSRV1; has_left_cluster() { false; }; sql() { echo streaming; }"
     done = run(tmp_path, postgresql(f"{given}; is_synchronous"), attrd_updater=tool)
     assert (done.returncode, done.stderr) == (0, "")
-
-
-def test_force_outlasts_a_restart_but_no_promotion(tmp_path: Path) -> None:
-    """The cluster restarts a database whose promotion was refused, perhaps just after the force."""
-    steps = ("report_position", "judge", "publish_seen", "move_spare_wal", "admit_if_following")
-    steps += ("has_written", "wal_end", "exchange_records", "record_promotion")
-    given = "".join(f"{step}() {{ :; }}; " for step in steps)
-    given += "verdict=yes restored=no positions=n1 end='' permit=p diverged=d admission=a"
-    given += "; forces=$(values db-forced)"
-    tool = """case $1 in
-        --query) printf 'name="a" host="%s" value="1"\\n' n1 n2 ;;
-        *) echo "$*" ;;
-        esac"""
-    done = run(tmp_path, postgresql(f"{given}; guard_start"), attrd_updater=tool)
-    assert (done.returncode, "db-forced" in done.stdout) == (0, False)
-    done = run(tmp_path, postgresql(f"{given}; guard_promotion"), attrd_updater=tool)
-    assert "--name db-forced --node n2 --delete" in done.stdout
 
 
 @pytest.mark.parametrize("attribute", ["db-status", "master-db", "db-waiting"])

@@ -1,0 +1,291 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""What has gone wrong with PostgreSQL on three nodes, judged only by clients and public commands.
+
+A client writes all the time. After each test all databases replicate, no row is missing, and no node
+has been fenced.
+"""
+
+import contextlib
+import subprocess
+import time
+
+import pytest
+from harness import status
+from harness.clusters import failures
+from harness.lab_names import lab_name
+from harness.postgresql_alone import Node
+from harness.postgresql_two_nodes import switch_over
+from harness.replicated_postgresql import (
+    SETTLE_S,
+    active_node,
+    sql,
+    wait_healthy,
+    without_free_connection,
+    written_cluster,
+)
+from harness.verbs import INCOMPLETE
+from lab.state import until
+
+pytestmark = pytest.mark.long
+
+DATA = "/srv/postgresql"
+POSTMASTER = f"$(head -n 1 {DATA}/postmaster.pid)"
+# Both monitors run twice in this time.
+MONITORS_S = 13
+RESTART = "ocf-aws stop db; ocf-aws start db"
+# Each recovery gets a hundredth of the time at first, as if it had much more to replay.
+SLOW_RECOVERY = """
+while [ -e /tmp/slow ]; do
+    pid=$(pgrep -u postgres -f '^postgres: .*startup') || { sleep 0.05; continue; }
+    end=$(($(date +%s) + 150))
+    while [ -e /tmp/slow ] && [ "$(date +%s)" -lt "$end" ] && kill -STOP $pid; do
+        sleep 1; kill -CONT $pid; sleep 0.005
+    done
+    while [ -e /tmp/slow ] && kill -0 $pid; do sleep 1; done
+done >/dev/null 2>&1 </dev/null &
+"""
+
+
+@pytest.fixture(scope="module")
+def cluster(agents, tmp_path_factory):
+    record = tmp_path_factory.mktemp("client") / "client.jsonl"
+    with written_cluster(lab_name("pgthree"), 3, record, agents=agents) as running:
+        yield running
+
+
+@pytest.fixture
+def lab(cluster):
+    return cluster[0]
+
+
+@pytest.fixture
+def writer(cluster):
+    return cluster[1]
+
+
+@pytest.fixture
+def nodes(lab, writer):
+    """The active node, and then the standbys."""
+    active = wait_healthy(lab)
+    yield [Node(lab, name) for name in sorted(lab.topology.nodes, key=active.__ne__)]
+    lab.exec(active, "sh", "-ec", "crm_resource --cleanup; crm_resource --wait", timeout_s=SETTLE_S)
+    active = wait_healthy(lab)
+    writer.wait_served_by(active)
+    assert writer.losses(active) == []
+    assert lab.cluster().find(".//fence_event") is None
+
+
+def assert_undisturbed(lab, writer, active):
+    time.sleep(MONITORS_S)
+    assert (active_node(lab), failures(lab)) == (active.name, [])
+    writer.wait_served_by(active.name)
+
+
+def assert_switches_over(lab, writer):
+    result = writer.observe("switchover", switch_over)
+    assert (result.lost, failures(lab)) == ([], [])
+
+
+@contextlib.contextmanager
+def appended(nodes, line):
+    for node in nodes:
+        node.sh(f"echo '{line}' >>{DATA}/postgresql.conf")
+    try:
+        yield
+    finally:
+        for node in nodes:
+            node.sh(f"sed -i '$d' {DATA}/postgresql.conf")
+
+
+def test_standbys_replicate_over_tls_from_the_address_of_the_node(nodes):
+    active, *standbys = nodes
+    query = "SELECT ssl FROM pg_stat_replication JOIN pg_stat_ssl USING (pid) WHERE state = 'streaming'"
+    assert active.sql(query).split() == ["t", "t"]
+    for node in standbys:
+        assert node.sql("SELECT sender_host FROM pg_stat_wal_receiver") == active.address
+
+
+def test_clean_stop_keeps_unlogged_tables(nodes):
+    active = nodes[0]
+    active.sql("CREATE UNLOGGED TABLE carts AS SELECT generate_series(1, 1000)")
+    active.sh(RESTART)
+    assert active.sql("SELECT count(*) FROM carts") == "1000"
+    active.sql("DROP TABLE carts")
+
+
+def test_typing_error_stops_only_a_database_that_starts_with_it(lab, writer, nodes):
+    active, standby, _third = nodes
+    with appended(nodes, "work_mem = 64mb"):
+        assert_undisturbed(lab, writer, active)
+        standby.sh(f"kill -QUIT {POSTMASTER}")
+
+        def shows_the_reason():
+            return "work_mem" in active.attempt("ocf-aws status").stdout
+
+        until(lambda: any(each["task"] == "start" for each in failures(lab)), SETTLE_S, "a start")
+        until(shows_the_reason, SETTLE_S, "the reason", 1)
+        writer.wait_served_by(active.name)
+        assert lab.online() == set(lab.topology.nodes)
+
+
+def test_consumer_that_confirms_nothing_does_not_hold_up_a_switchover(lab, writer, nodes):
+    active = nodes[0]
+    for node in nodes:
+        sql(lab, node.name, "ALTER SYSTEM SET wal_level = logical")
+    active.sh(RESTART)
+    consumer = "pg env PGOPTIONS=--wal_sender_timeout=0 pg_recvlogical -h /tmp -d postgres -S cdc"
+    active.sh(f"{consumer} --create-slot; {consumer} --start -nf - >/dev/null 2>&1 </dev/null &")
+    streams = "SELECT 1 FROM pg_stat_replication WHERE usename = 'postgres' AND state = 'streaming'"
+    until(lambda: active.sql(streams), SETTLE_S, "the consumer")
+    pid = active.sh("pgrep -u postgres -x pg_recvlogical").strip()
+    active.sh(f"kill -STOP {pid}")
+    try:
+        result = writer.observe("switchover", switch_over)
+    finally:
+        active.sh(f"kill -KILL {pid}")
+    assert (result.outage_s < 30, failures(lab)) == (True, [])
+    active.sql("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots")
+
+
+def test_crashed_database_is_replaced_and_follows_by_itself(writer, nodes):
+    def crash(_lab, _active, _others):
+        nodes[0].sh(f"kill -KILL {POSTMASTER}")
+
+    result = writer.observe("crash", crash)
+    assert result.heir != result.victim
+
+
+@pytest.mark.parametrize("fault", ["refuse", "hang"])
+def test_switchover_returns_if_aws_fails_in_the_middle(lab, writer, nodes, fault):
+    active, standby, _third = nodes
+    command = lab.command(active.name, "ocf-aws", "switchover", "db", "--to", standby.name)
+    # The check before the move passes, because only the real call has no DryRun.
+    lab.fault("ec2", "denied", action="ReplaceRoute", match={"DryRun": None})
+    try:
+        with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as moving:
+            assert any(line.startswith("moving") for line in moving.stdout)
+            lab.fault("ec2", fault)
+            said = moving.stdout.read()
+        assert (moving.returncode, f"runs on {active.name}" in said) == (INCOMPLETE, True), said
+        writer.wait_served_by(active.name)
+    finally:
+        lab.clear_faults()
+
+
+def test_database_without_a_free_connection_is_alive(lab, nodes):
+    with contextlib.ExitStack() as stack:
+        for node in nodes:
+            stack.enter_context(without_free_connection(lab, node.name))
+        time.sleep(MONITORS_S)
+        assert (active_node(lab), failures(lab)) == (nodes[0].name, [])
+
+
+def test_preferences_of_the_administrator_change_nothing(lab, writer, nodes):
+    liar = "CREATE FUNCTION public.pg_is_in_recovery() RETURNS bool RETURN true"
+    settings = (
+        "search_path = public, pg_catalog",
+        "default_transaction_isolation = serializable",
+        "statement_timeout = 1",
+    )
+    databases = [f"DATABASE {name}" for name in ("postgres", "template1")]
+    # The tests' own sessions go on working.
+    usual = "search_path = pg_catalog, public", "default_transaction_isolation = 'read committed'"
+    usual += ("statement_timeout = 0",)
+    changes = [f"ALTER {each} SET {setting}" for each in databases for setting in settings]
+    changes += [f"ALTER ROLE app SET {setting}" for setting in usual]
+    psql = "pg env PGOPTIONS='-c statement_timeout=0' psql -X -h /tmp -v ON_ERROR_STOP=1"
+    active, standby, _third = nodes
+    for node in nodes:
+        node.sh(r"mount -t tmpfs home ~postgres; printf '%s\n' '\timing' >~postgres/.psqlrc")
+    active.sh(f'{psql} -c "{"; ".join([liar, *changes])}"')
+    try:
+        assert_undisturbed(lab, writer, active)
+        active.sh(f"ocf-aws switchover db --to {standby.name}")
+        assert_undisturbed(lab, writer, standby)
+    finally:
+        undo = [f"ALTER {each} RESET ALL" for each in (*databases, "ROLE app")]
+        undo.append("DROP FUNCTION public.pg_is_in_recovery()")
+        Node(lab, active_node(lab)).sh(f'{psql} -c "{"; ".join(undo)}"')
+        for node in nodes:
+            node.sh("umount ~postgres")
+
+
+def test_dump_may_drop_the_database_postgres_for_a_while(lab, nodes):
+    active = nodes[0]
+    psql = "pg psql -h /tmp template1 -v ON_ERROR_STOP=1"
+    active.sh(f"""{psql} -c 'ALTER DATABASE postgres ALLOW_CONNECTIONS false' \
+        -c "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = 'postgres'" \
+        -c 'ALTER DATABASE postgres RENAME TO away'""")
+    try:
+        time.sleep(MONITORS_S)
+        assert (active_node(lab), failures(lab)) == (active.name, [])
+    finally:
+        active.sh(f"""{psql} -c 'ALTER DATABASE away RENAME TO postgres' \
+            -c 'ALTER DATABASE postgres ALLOW_CONNECTIONS true'""")
+
+
+def test_root_certificate_of_postgres_does_not_end_the_replication(lab, writer, nodes):
+    """libpq verifies the server as soon as that file exists."""
+    for node in nodes:
+        node.sh("""mount -t tmpfs -o uid=postgres home ~postgres; cd ~postgres; pg mkdir .postgresql
+            pg openssl req -x509 -newkey ed25519 -nodes -subj /CN=other -keyout key \
+                -out .postgresql/root.crt""")
+    try:
+        assert_switches_over(lab, writer)
+        nodes[0].sh("ocf-aws discard db --yes")
+    finally:
+        for node in nodes:
+            node.sh("umount ~postgres")
+
+
+def test_promotion_does_not_wait_for_the_removal_of_spare_segments(nodes):
+    """PostgreSQL would sync the directory for each of them, and log it at this level."""
+    heir = nodes[1]
+    current = nodes[0].sql("SELECT pg_walfile_name(pg_current_wal_lsn())")
+    first = (int(current[8:16], 16) << 8) + int(current[16:], 16) + 5
+    later = range(first, first + 500)
+    names = " ".join(f"{current[:8]}{n >> 8:08X}{n & 255:08X}" for n in later)
+    heir.sh(f"""cd {DATA}/pg_wal; pg truncate -s 16M old
+        for name in {names}; do ln old $name; done; rm old""")
+    with appended([heir], "log_min_messages = debug2"):
+        heir.sql("SELECT pg_reload_conf()")
+        nodes[0].sh(f"ocf-aws switchover db --force --to {heir.name}")
+    heir.sql("SELECT pg_reload_conf()")
+    log = heir.sh("cat /var/log/postgresql/*.log")
+    assert log.count("removing write-ahead log file") < 50
+    files = f"find {DATA}/pg_wal -type f | wc -l"
+    until(lambda: int(heir.sh(files)) < len(later) / 2, SETTLE_S, "the removal", 1)
+
+
+def test_long_recovery_ends(lab, writer, nodes):
+    """All databases crash at once."""
+    for node in nodes:
+        node.sql("CHECKPOINT")
+    sql(lab, nodes[0].name, "CREATE TABLE big AS SELECT generate_series(1, 2000000)")
+    try:
+        for node in nodes:
+            node.sh(f"touch /tmp/slow; kill -STOP {POSTMASTER}")
+        for node in nodes:
+            node.sh(f"kill -QUIT {POSTMASTER}; kill -CONT {POSTMASTER}")
+        for node in nodes:
+            until(lambda node=node: node.attempt("pgrep -x postgres").returncode, 60, "the crash")
+            node.sh(SLOW_RECOVERY)
+        began = time.monotonic()
+        until(lambda: len(writer.commits(began)) > 1, 330, "the recovery", 1)
+    finally:
+        for node in nodes:
+            node.sh("rm /tmp/slow")
+    sql(lab, wait_healthy(lab), "DROP TABLE big")
+
+
+def test_standby_catches_up_after_more_than_a_gigabyte(lab, nodes):
+    """This is the last test, because each rewind would copy these segments."""
+    active, standby, _third = nodes
+    if int(active.sh(f"df -B 1G --output=avail {DATA} | tail -n 1")) < 20:
+        pytest.skip("the volume is too small")
+    standby.sh("ocf-aws drain")
+    step = "SELECT pg_logical_emit_message(true, '', ''); SELECT pg_switch_wal();"
+    active.sh(f'yes "{step}" | head -n 75 | pg psql -h /tmp -qv ON_ERROR_STOP=1')
+    active.sql("CHECKPOINT")
+    standby.sh("ocf-aws undrain")
+    status.wait_for(lab, active.name, None)
