@@ -67,5 +67,3 @@ def install_copies(lab: Lab, node: str, files: Path) -> None:
         lines[index] = f"{name}={shlex.quote(value)}"
     install_text(lab, node, COPY, "700", "\n".join(lines) + "\n")
     install_text(lab, node, _DROP_IN, "644", (files / "postgresql-rejoin.conf").read_text())
-
-

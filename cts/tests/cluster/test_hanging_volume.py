@@ -274,7 +274,9 @@ def test_volume_at_its_limit_is_left_alone(agents: Path, tmp_path: Path) -> None
 def lasting_files(lab: Lab) -> set[tuple[str, str]]:
     """Return the files of the databases by node, except those that PostgreSQL never syncs."""
     is_pair = len(lab.topology.nodes) == 2
-    on_root = "/etc/systemd/system/corosync.service.d" if is_pair else "/etc/ocf-aws/postgresql.had-data"
+    on_root = (
+        "/etc/systemd/system/corosync.service.d" if is_pair else "/etc/ocf-aws/postgresql.had-data"
+    )
     return {
         (name, file)
         for name in lab.topology.nodes

@@ -1,21 +1,17 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Scripts for PostgreSQL on two nodes that are copied to /srv, and the way to the installed programs."""
 
-import shlex
 from pathlib import Path
 
 import pytest
-from harness import manual, release, status
+from harness import manual, status
 from harness.clusters import failures
 from harness.lab_names import lab_name
 from harness.postgresql_copies import COPY, extract, prepare_with_copies
 from harness.replicated_postgresql import (
     PASSWORD_FILE,
     SCRIPT,
-    create_table,
-    install_text,
     load,
-    settings_for_nodes,
     sql,
     three_zones,
     wait_healthy,

@@ -99,7 +99,9 @@ def appended(nodes, line):
 
 def test_standbys_replicate_over_tls_from_the_address_of_the_node(nodes):
     active, *standbys = nodes
-    query = "SELECT ssl FROM pg_stat_replication JOIN pg_stat_ssl USING (pid) WHERE state = 'streaming'"
+    query = (
+        "SELECT ssl FROM pg_stat_replication JOIN pg_stat_ssl USING (pid) WHERE state = 'streaming'"
+    )
     assert active.sql(query).split() == ["t", "t"]
     for node in standbys:
         assert node.sql("SELECT sender_host FROM pg_stat_wal_receiver") == active.address

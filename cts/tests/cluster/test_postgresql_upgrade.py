@@ -8,7 +8,6 @@ from harness import postgresql_copies, release, status, upgrading
 from harness.clusters import failures
 from harness.lab_names import lab_name
 from harness.postgresql_two_nodes import switch_over
-from harness.verbs import REFUSED, Verbs
 from harness.replicated_postgresql import (
     SETTLE_S,
     load,
@@ -19,6 +18,7 @@ from harness.replicated_postgresql import (
     without_free_connection,
     writing,
 )
+from harness.verbs import REFUSED, Verbs
 from lab.handle import Lab
 from lab.state import until
 

@@ -226,6 +226,11 @@ CHANGED = [
     ".//nvpair[@name='external_monitor30_cmd']",
     ".//primitive[@type='nginx']//op/instance_attributes",
     ".//nvpair[@name='AUTOMATED_REGISTER']",
+    ".//nvpair[@name='primary_conninfo_opt']",
+    ".//primitive[@id='db'][@type='pgsqlms']",
+    ".//primitive[@id='db'][@type='postgresql']",
+    ".//rsc_order[@id='promote-then-address']",
+    ".//rsc_order[@id='demote-then-no-address']",
 ]
 
 
