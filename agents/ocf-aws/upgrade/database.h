@@ -2,7 +2,8 @@
 #ifndef OCF_AWS_UPGRADE_DATABASE_H
 #define OCF_AWS_UPGRADE_DATABASE_H
 
-#include "upgrade/conversions.h"
+#include "operate/operation.h"
+#include "verdict/outdated.h"
 
 /*! \brief Give a plain resource of ocf:heartbeat:pgsql the agent ocf:aws:postgresql. */
 enum status database_use_own_agent(struct operation *op, const struct outdated *x,

@@ -2,7 +2,8 @@
 #ifndef OCF_AWS_UPGRADE_PAF_H
 #define OCF_AWS_UPGRADE_PAF_H
 
-#include "upgrade/conversions.h"
+#include "operate/operation.h"
+#include "verdict/outdated.h"
 
 /*
  * Hand the running databases of three nodes from PAF to ocf:aws:postgresql. Neither agent works
