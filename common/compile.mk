@@ -4,7 +4,7 @@
 CFLAGS  ?= -O2 -g
 WERROR  ?= $(if $(CI),-Werror)
 
-PKGS      := libqb libcurl libcrypto json-c libxml-2.0 libmnl
+PKGS      := libqb libcurl libcrypto json-c libxml-2.0 libmnl libpq
 # Only the headers of these are used. Pacemaker's libraries change their names with each major
 # version, so an agent that was linked with one would not start after an upgrade.
 HEADER_PKGS := pacemaker
@@ -31,7 +31,7 @@ PKG_CFLAGS = $(eval PKG_CFLAGS := $(shell pkg-config --cflags $(PKGS)) \
              $(shell pkg-config --cflags-only-I $(HEADER_PKGS)))$(PKG_CFLAGS)
 PKG_LIBS   = $(eval PKG_LIBS := $(shell pkg-config --libs $(PKGS)) -lresolv)$(PKG_LIBS)
 
-ALL_CPPFLAGS = -D_GNU_SOURCE -DPCMK_ALLOW_DEPRECATED=0 -Icommon -Iagents/$(COMMAND) \
+ALL_CPPFLAGS = -D_GNU_SOURCE -DPCMK_ALLOW_DEPRECATED=0 -Icommon -Iagents/$(COMMAND) -Iagents/postgresql \
                $(patsubst -I%,-isystem%,$(PKG_CFLAGS)) $(CPPFLAGS)
 ALL_CFLAGS   = $(STANDARD) $(CFLAGS) $(WARNINGS) $(WERROR) $(HARDEN) $(SANITIZER)
 # glibc before 2.34 has the thread functions in a separate library.
@@ -145,8 +145,9 @@ $(PROGRAMS) $(DECIDE) $(ACCEPTS) $(CHECKER): $(LIB)
 	$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@.new $(filter %.o,$^) $(LIB) $(PKG_LIBS)
 	@mv -f $@.new $@
 
-$(foreach p,$(PROGRAMS),$(eval $p: $(call objects_of,$(call sources_of,$(notdir $p)))))
-$(DECIDE): $(call objects_of,$(call sources_of,postgresql))
+$(foreach p,$(PROGRAMS),$(eval $p: $(call objects_of,$(filter-out $(call sources_of,postgresql/decide),\
+    $(call sources_of,$(notdir $p))))))
+$(DECIDE): $(call objects_of,$(call sources_of,postgresql/decide) $(call sources_of,postgresql/rules))
 $(ACCEPTS): $(call objects_of,$(call sources_of,nginx))
 $(CHECKER): $(call objects_of,$(CHECKER_SOURCES) $(addprefix agents/$(COMMAND)/,setup/kinds.c cli/pool.c))
 

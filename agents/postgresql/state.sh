@@ -23,7 +23,7 @@ confirmed=$own/confirmed
 volumes=$own/volumes
 # This file has a line "OID IDS" for each tablespace.
 tablespace_volumes=$own/tablespace-volumes
-# This file in the data directory has the record of a promotion, in the form of decide/wal_text.h. A rewind and a
+# This file in the data directory has the record of a promotion, in the form of rules/wal_text.h. A rewind and a
 # new copy bring that of the active database.
 promotion=ocf-aws-promotion
 # This directory below the data has spare segments until the next monitor. pg_rewind skips such a name.

@@ -9,7 +9,7 @@
 #include <limits.h>
 #include <stdio.h>
 
-/* agents/postgresql/decide/wal_text.h has the format. The user postgres may replace the file. */
+/* agents/postgresql/rules/wal_text.h has the format. The user postgres may replace the file. */
 static bool
 is_stray(const char *data)
 {

@@ -162,17 +162,6 @@ const char *ocf_operation_name(enum ocf_operation operation);
 /*! \brief Print a text to stderr as one line of printable ASCII. */
 void ocf_print_line(const char *format, ...) OCF_PRINTF(1, 2);
 
-/*!
- * \brief Print and log an exit reason: "CLIENTS, NOTE: cause; remedy"
- *
- * All exit reasons of start, stop, monitor and reload-agent go through this function or through
- * ocf_report_state().
- *
- * \param[in] note  a few words about the resource or the action, such as "stop failed"; may be NULL
- */
-void ocf_report(const struct ocf_ctx *ctx, int priority, enum clients clients, const char *note,
-                const struct err *e);
-
 /*! \brief Print and log the exit reason for a state that a probe has found, with no other advice.
  */
 void ocf_report_state(const struct ocf_ctx *ctx, enum clients clients, const struct err *why);

@@ -17,6 +17,8 @@
  *   start    start.c    probe; acquire what is missing; probe until everything is active
  *   stop     stop.c     release_local, then release_remote
  *
+ * An agent whose resource has roles needs a life cycle of its own, and sets `act` instead.
+ *
  * An agent that moves something at AWS builds its callbacks from the functions of link.h.
  *
  * Source: OCF Resource Agent API 1.1; Pacemaker Administration, "Resource Agents".
@@ -44,6 +46,12 @@ struct ocf_agent {
      * May be NULL.
      */
     int (*check)(struct ocf_ctx *ctx, struct err *e);
+
+    /*!
+     * Run any action but validate-all, and return its exit code. This replaces probe(), acquire()
+     * and the releases. The agent gets promote, demote and notify if its metadata lists them.
+     */
+    int (*act)(struct ocf_ctx *ctx);
 
     /*!
      * Find out where the resource is active. The callback must not change anything at AWS or on the
@@ -174,6 +182,9 @@ int ocf_main_on(const struct ocf_agent *agent, const struct clock_ops *clock, vo
 /*! \brief Whether this is a recurring monitor on the node where the resource should be active. */
 bool ocf_is_active_monitor(const struct ocf_ctx *ctx);
 
+/*! \brief Whether this is the recurring monitor of a promoted instance. */
+bool ocf_is_promoted_monitor(void);
+
 /*! \brief Whether Pacemaker's executor runs this action. */
 bool ocf_is_run_by_cluster(void);
 
@@ -235,6 +246,17 @@ enum ocf_acquired ocf_write_result(int rc);
  * \param[in] prefix  the consequence, such as "Elastic IP left as it is"
  */
 void ocf_warn(const struct ocf_ctx *ctx, const char *prefix, const struct err *e);
+
+/*!
+ * \brief Print and log an exit reason: "CLIENTS, NOTE: cause; remedy"
+ *
+ * All exit reasons of start, stop, monitor and reload-agent go through this function or through
+ * ocf_report_state().
+ *
+ * \param[in] note  a few words about the resource or the action, such as "stop failed"; may be NULL
+ */
+void ocf_report(const struct ocf_ctx *ctx, int priority, enum clients clients, const char *note,
+                const struct err *e);
 
 /*! \brief Print a finding of preflight(), and keep it for the result. Use OCF_FINDING(). */
 void ocf_finding(const struct ocf_ctx *ctx, const char *const *words);

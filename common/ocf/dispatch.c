@@ -67,6 +67,27 @@ static int (*const actions[])(struct ocf_ctx *ctx) = {
     [OCF_OP_START] = ocf_start,   [OCF_OP_STOP] = ocf_stop,     [OCF_OP_MONITOR] = ocf_monitor,
     [OCF_OP_PROBE] = ocf_monitor, [OCF_OP_RELOAD] = ocf_reload, [OCF_OP_VALIDATE] = ocf_validate};
 
+static bool
+offers(const struct ocf_agent *agent, enum ocf_operation operation)
+{
+    return (agent->act == nullptr && operation < ARRAY_LEN(actions)) ||
+           metadata_action(&agent->metadata, ocf_operation_name(operation)) != nullptr;
+}
+
+static int
+act(struct ocf_ctx *ctx)
+{
+    return ctx->agent->act == nullptr || ctx->operation == OCF_OP_VALIDATE
+               ? actions[ctx->operation](ctx)
+               : ctx->agent->act(ctx);
+}
+
+static int
+degraded(void)
+{
+    return ocf_is_promoted_monitor() ? PCMK_OCF_DEGRADED_PROMOTED : PCMK_OCF_DEGRADED;
+}
+
 /*
  * Remove invalid values of tuning parameters (PARAM_TUNING) from the environment, so that the
  * defaults apply. A spelling error in a tuning parameter must not prevent a failover.
@@ -134,14 +155,15 @@ monitor_with_wrong_params(struct ocf_ctx *ctx, const struct err *wrong)
     (void)!load_params(ctx, &is_usable, &ignored);
     if (is_running && !is_usable) {
         ocf_report(ctx, LOG_WARNING, CLIENTS_UNKNOWN, "not monitored", wrong);
-        return PCMK_OCF_DEGRADED;
+        return degraded();
     }
-    code = ocf_monitor(ctx);
-    if (is_running && code == PCMK_OCF_OK) {
+    code = act(ctx);
+    if (is_running &&
+        code == (ocf_is_promoted_monitor() ? PCMK_OCF_RUNNING_PROMOTED : PCMK_OCF_OK)) {
         /* With on_unknown=ok, the monitor also succeeds if it could not check the resource. */
         ocf_report(ctx, LOG_WARNING,
                    ctx->monitored == OCF_UNKNOWN ? CLIENTS_UNKNOWN : CLIENTS_SERVED, note, wrong);
-        return PCMK_OCF_DEGRADED;
+        return degraded();
     }
     return code;
 }
@@ -169,11 +191,14 @@ run_with_wrong_params(struct ocf_ctx *ctx, const struct err *wrong)
         ocf_report(ctx, LOG_WARNING, CLIENTS_UNKNOWN, "not reloaded", wrong);
         return PCMK_OCF_OK;
     case OCF_OP_STOP:
-        log_warning("stop: %s", wrong->text);
+    case OCF_OP_PROMOTE:
+    case OCF_OP_DEMOTE:
+    case OCF_OP_NOTIFY:
+        log_warning("%s: %s", ocf_operation_name(ctx->operation), wrong->text);
         if (ocf_restore_params(ctx)) {
             (void)!load_params(ctx, &is_usable, &ignored);
         }
-        return ocf_stop(ctx);
+        return act(ctx);
     case OCF_OP_MONITOR:
     case OCF_OP_PROBE:
         break;
@@ -198,8 +223,8 @@ load_and_run(struct ocf_ctx *ctx)
         ocf_warn(ctx, "used all the same", &e);
         rc = 0;
     }
-    code = rc < 0 ? run_with_wrong_params(ctx, &e) : actions[ctx->operation](ctx);
-    if (is_valid && (code == PCMK_OCF_OK || code == PCMK_OCF_DEGRADED) &&
+    code = rc < 0 ? run_with_wrong_params(ctx, &e) : act(ctx);
+    if (is_valid && (ocf_is_healthy(code) || ocf_is_degraded(code)) &&
         (ctx->operation == OCF_OP_RELOAD || ocf_is_active_monitor(ctx))) {
         no_memory_exits_with(code);
         ocf_keep_params(ctx);
@@ -350,7 +375,7 @@ static int
 exit_code_without_memory(const struct ocf_ctx *ctx)
 {
     if (ctx->operation == OCF_OP_MONITOR) {
-        return ctx->role_stopped ? PCMK_OCF_NOT_RUNNING : PCMK_OCF_DEGRADED;
+        return ctx->role_stopped ? PCMK_OCF_NOT_RUNNING : degraded();
     }
     return ctx->operation == OCF_OP_RELOAD ? PCMK_OCF_OK : PCMK_OCF_UNKNOWN_ERROR;
 }
@@ -448,8 +473,9 @@ ocf_main_on(const struct ocf_agent *agent, const struct clock_ops *clock, void *
     if (strcmp(action, "--version") == 0) {
         return print(version_line, agent);
     }
-    for (enum ocf_operation op = 0; op < ARRAY_LEN(actions); op++) {
-        if (op != OCF_OP_PROBE && strcmp(action, ocf_operation_name(op)) == 0) {
+    for (enum ocf_operation op = 0; op <= OCF_OP_NOTIFY; op++) {
+        if (op != OCF_OP_PROBE && strcmp(action, ocf_operation_name(op)) == 0 &&
+            offers(agent, op)) {
             if (agent->has_user_program != nullptr && agent->has_user_program()) {
                 process_forbid_dumps();
             } else if (!agent->runs_user_commands) {

@@ -78,6 +78,9 @@ metadata_xml(const struct metadata_agent *a, struct buf *ret)
         if (action->interval_s > 0) {
             buf_addf(ret, " interval=\"%us\" depth=\"%u\"", action->interval_s, action->depth);
         }
+        if (action->role != nullptr) {
+            buf_addf(ret, " role=\"%s\"", action->role);
+        }
         buf_adds(ret, "/>\n");
     }
     return buf_adds(ret, "  </actions>\n</resource-agent>\n");

@@ -12,7 +12,8 @@ struct metadata_action {
     const char *name;
     unsigned timeout_s;
     unsigned interval_s;
-    unsigned depth; /* OCF_CHECK_LEVEL of an action with an interval */
+    unsigned depth;   /* OCF_CHECK_LEVEL of an action with an interval */
+    const char *role; /* of a monitor that is for one role only */
 };
 
 struct metadata_agent {

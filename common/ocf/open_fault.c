@@ -5,7 +5,6 @@
 #include "findings/faults.h"
 #include "ocf/actions.h"
 
-#include <crm/common/results.h>
 #include <stdio.h>
 #include <sys/param.h>
 
@@ -133,12 +132,12 @@ ocf_update_fault(const struct ocf_ctx *ctx, int exit_code)
     if (ctx->interval == nullptr) {
         return;
     }
-    if (exit_code == PCMK_OCF_DEGRADED) {
+    if (ocf_is_degraded(exit_code)) {
         OCF_FREE char *key = degraded_key(ctx->instance, ctx->interval);
 
         cache_put_time(&ctx->cache, key, deadline_now_ms(ctx->deadline));
         show_fault(ctx);
-    } else if (exit_code == PCMK_OCF_OK) {
+    } else if (ocf_is_healthy(exit_code)) {
         hide_fault(ctx);
     }
 }

@@ -56,6 +56,15 @@ ocf_is_active_monitor(const struct ocf_ctx *ctx)
 }
 
 bool
+ocf_is_promoted_monitor(void)
+{
+    const char *role = getenv("OCF_RESKEY_CRM_meta_role");
+
+    /* Pacemaker of SLES 15 has the older name. */
+    return role != nullptr && (strcmp(role, "Promoted") == 0 || strcmp(role, "Master") == 0);
+}
+
+bool
 ocf_must_query_aws(const struct ocf_ctx *ctx)
 {
     return ctx->operation == OCF_OP_START || ctx->role_stopped;

@@ -21,7 +21,9 @@ ocf_operation_name(enum ocf_operation operation)
     static const char *const names[] = {
         [OCF_OP_START] = "start",         [OCF_OP_STOP] = "stop",
         [OCF_OP_MONITOR] = "monitor",     [OCF_OP_PROBE] = "probe",
-        [OCF_OP_RELOAD] = "reload-agent", [OCF_OP_VALIDATE] = "validate-all"};
+        [OCF_OP_RELOAD] = "reload-agent", [OCF_OP_VALIDATE] = "validate-all",
+        [OCF_OP_PROMOTE] = "promote",     [OCF_OP_DEMOTE] = "demote",
+        [OCF_OP_NOTIFY] = "notify"};
 
     return names[operation];
 }

@@ -46,3 +46,15 @@ result_exit_code_of_error(int code)
     }
     return code == 0 ? PCMK_OCF_OK : PCMK_OCF_UNKNOWN_ERROR;
 }
+
+bool
+ocf_is_healthy(int exit_code)
+{
+    return exit_code == PCMK_OCF_OK || exit_code == PCMK_OCF_RUNNING_PROMOTED;
+}
+
+bool
+ocf_is_degraded(int exit_code)
+{
+    return exit_code == PCMK_OCF_DEGRADED || exit_code == PCMK_OCF_DEGRADED_PROMOTED;
+}

@@ -44,6 +44,9 @@ enum ocf_operation {
     OCF_OP_PROBE,   /* a monitor without an interval */
     OCF_OP_RELOAD,
     OCF_OP_VALIDATE,
+    OCF_OP_PROMOTE,
+    OCF_OP_DEMOTE,
+    OCF_OP_NOTIFY,
 };
 
 /*!
@@ -61,6 +64,12 @@ enum ocf_operation {
  */
 int result_exit_code(enum ocf_state v, enum ocf_operation operation, enum ocf_state local,
                      enum on_unknown on_unknown);
+
+/*! \brief Whether the exit code of a monitor says that the resource works, in either role. */
+bool ocf_is_healthy(int exit_code);
+
+/*! \brief Whether it says that the resource runs with a fault, in either role. */
+bool ocf_is_degraded(int exit_code);
 
 /*!
  * \brief The exit code of an action that failed with \p code, -ERR_x; a pure function

@@ -24,17 +24,25 @@ LAYERS = {
     "vip": ("ocf",),
 }
 
-# The same for the folders of the operator's command. Its main() may include all of them.
-COMMAND = PurePosixPath("agents/ocf-aws")
-ROOMS = {
-    "cli": (),
-    "verdict": ("cli",),
-    "status": ("verdict",),
-    "operate": ("status",),
-    "notify": ("status",),
-    "setup": ("cli",),
-    "data": ("operate", "setup"),
-    "upgrade": ("data",),
+# The same for the folders of the larger programs. Their main() may include all of them.
+ROOMS: dict[PurePosixPath, dict[str, tuple[str, ...]]] = {
+    PurePosixPath("agents/ocf-aws"): {
+        "cli": (),
+        "verdict": ("cli",),
+        "status": ("verdict",),
+        "operate": ("status",),
+        "notify": ("status",),
+        "setup": ("cli",),
+        "data": ("operate", "setup"),
+        "upgrade": ("data",),
+    },
+    PurePosixPath("agents/postgresql"): {
+        "rules": (),
+        "decide": ("rules",),
+        "actions": ("rules",),
+        "server": ("rules",),
+        "state": ("actions", "server"),
+    },
 }
 
 # The folders of cts/ that each folder may import; tools/ and tests/ may import all.
@@ -61,6 +69,7 @@ LIBRARY_USERS = {
     "json-c/": {"json.c"},
     "libxml/": {"xml.c"},
     "libmnl/": {"netlink.h"},
+    "libpq-fe.h": {"sql.c"},
     "resolv.h": {"resolver.c"},
 }
 
@@ -77,17 +86,18 @@ def _may_include(folder: PurePosixPath) -> set[str] | None:
     """Return what may stand before a header's name in a folder; None if it may have no C."""
     if folder.parent == PurePosixPath("common"):
         return _below(LAYERS, folder.name) if folder.name in LAYERS else None
-    if folder == COMMAND:
-        return {*LAYERS, *ROOMS}
-    if folder.parent == COMMAND:
-        return {*LAYERS, *_below(ROOMS, folder.name)} if folder.name in ROOMS else None
+    if folder in ROOMS:
+        return {"", *LAYERS, *ROOMS[folder]}
+    if rooms := ROOMS.get(folder.parent):
+        return {*LAYERS, *_below(rooms, folder.name)} if folder.name in rooms else None
     return {"", *LAYERS} if folder.parts[0] == "agents" and len(folder.parts) > 1 else None
 
 
 def _module_of(folder: PurePosixPath, header: str) -> str:
     """Return the path, without its suffix, of a header that a file in a folder includes."""
     top = header.rpartition("/")[0]
-    root = PurePosixPath("common") if top in LAYERS else COMMAND if top in ROOMS else folder
+    owners = (program for program, rooms in ROOMS.items() if top in rooms)
+    root = PurePosixPath("common") if top in LAYERS else next(owners, folder)
     return str((root / header).with_suffix(""))
 
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-#include "descriptions.h"
+#include "decide/descriptions.h"
 
 #include "base/memory.h"
 #include "base/parse.h"

@@ -2,8 +2,8 @@
 #ifndef OCF_AWS_DESCRIPTIONS_H
 #define OCF_AWS_DESCRIPTIONS_H
 
-#include "lineage.h"
-#include "question.h"
+#include "decide/question.h"
+#include "rules/lineage.h"
 
 /*
  * Reads what facts/databases.sh prints about databases, a line for each:

@@ -5,8 +5,8 @@
  * The shell programs gather the facts, and act on the verdict. No decision uses a tool, a file or
  * the clock, so the models in ../tests can run them in every order of events.
  */
-#include "mirror.h"
-#include "question.h"
+#include "decide/question.h"
+#include "rules/mirror.h"
 
 #include <stdio.h>
 

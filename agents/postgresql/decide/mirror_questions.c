@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The decisions of mirror.h on the command line. */
 #include "base/parse.h"
-#include "mirror.h"
-#include "regions.h"
+#include "rules/mirror.h"
+#include "rules/regions.h"
 
 #include <inttypes.h>
 

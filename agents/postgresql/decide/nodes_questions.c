@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The command lines of the decisions in nodes.h. ../state.sh has the formats of the attributes. */
 #include "base/memory.h"
-#include "nodes.h"
-#include "question.h"
+#include "decide/question.h"
+#include "rules/nodes.h"
 
 #define BLANKS " \t\n"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The command lines of position.h and promotion.h. */
 #include "base/memory.h"
-#include "question.h"
+#include "decide/question.h"
 
 /* Pacemaker supports no more nodes in a cluster. */
 constexpr int RECORDS_MAX = 32;

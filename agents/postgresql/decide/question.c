@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-#include "question.h"
+#include "decide/question.h"
 
 #include "base/parse.h"
 

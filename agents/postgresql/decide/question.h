@@ -2,9 +2,9 @@
 #ifndef OCF_AWS_QUESTION_H
 #define OCF_AWS_QUESTION_H
 
-#include "answer.h"
 #include "base/buffer.h"
-#include "wal_text.h"
+#include "rules/answer.h"
+#include "rules/wal_text.h"
 
 /*
  * The command line of decide. The functions fact_*() read its arguments NAME=VALUE. If a fact is

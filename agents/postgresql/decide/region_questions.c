@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The questions of the program postgresql about two regions. */
-#include "descriptions.h"
+#include "decide/descriptions.h"
 
 #include <inttypes.h>
 #include <sys/param.h>

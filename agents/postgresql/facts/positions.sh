@@ -79,7 +79,7 @@ former_timelines() {
     awk '/^[0-9]/ { print $1, $2 }'
 }
 
-# Turns the output of former_timelines() into the ancestry that follows a position; see decide/wal_text.h.
+# Turns the output of former_timelines() into the ancestry that follows a position; see rules/wal_text.h.
 origins() {
     tac | while read -r _timeline _lsn; do
         [ -z "$_timeline" ] || printf '/%08X-%08X%08X' "$_timeline" "0x${_lsn%/*}" "0x${_lsn#*/}"

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-# --- the record of the last promotion; see decide/promotion.h -------------------------------------
+# --- the record of the last promotion; see rules/promotion.h -------------------------------------
 
 own_record() {
     [ ! -e "$data/$promotion" ] || as_postgres head -n 1 "$data/$promotion"

@@ -4,8 +4,8 @@
 
 /* The WAL and the properties of the models of two and of three nodes. */
 
-#include "../decide/nodes.h"
 #include "explore.h"
+#include "rules/nodes.h"
 
 constexpr int WAL_RECORDS_MAX = 16;
 constexpr int WAL_EPOCHS_MAX = 10;

@@ -2,7 +2,7 @@
 #ifndef OCF_AWS_REGION_RULES_H
 #define OCF_AWS_REGION_RULES_H
 
-#include "../decide/lineage.h"
+#include "rules/lineage.h"
 
 /* The rules that the model of two regions runs. */
 struct region_rules {

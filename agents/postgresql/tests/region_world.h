@@ -2,7 +2,7 @@
 #ifndef OCF_AWS_REGION_WORLD_H
 #define OCF_AWS_REGION_WORLD_H
 
-#include "../decide/lineage.h"
+#include "rules/lineage.h"
 
 /*
  * The world of the model of two regions, and the facts that a node can read in it. All WAL is one

@@ -2,7 +2,7 @@
 /* The rows of docs/develop/replication.md for two and three nodes, asked as the shell asks them. */
 #include "tests/harness.h"
 
-#include "../decide/question.h"
+#include "decide/question.h"
 
 constexpr int FACTS_MAX = 12;
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "tests/harness.h"
 
-#include "../decide/wal_text.h"
+#include "rules/wal_text.h"
 
 #define AT(timeline, lsn) "0000000" #timeline "-0000000000000" #lsn
 

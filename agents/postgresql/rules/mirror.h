@@ -2,7 +2,7 @@
 #ifndef OCF_AWS_DECIDE_MIRROR_H
 #define OCF_AWS_DECIDE_MIRROR_H
 
-#include "question.h"
+#include "decide/question.h"
 
 /*
  * The decisions of the program mirror. A command looks at the cluster, asks for its next step,

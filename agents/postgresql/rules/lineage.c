@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-#include "lineage.h"
+#include "rules/lineage.h"
 
 #include <sys/param.h>
 

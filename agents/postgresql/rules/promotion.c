@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-#include "promotion.h"
+#include "rules/promotion.h"
 
-#include "regions.h"
+#include "rules/regions.h"
 
 #include <sys/param.h>
 

@@ -3,7 +3,7 @@
 #define OCF_AWS_WAL_TEXT_H
 
 #include "base/buffer.h"
-#include "promotion.h"
+#include "rules/promotion.h"
 
 /*
  * Positions and records of promotions, as files and attributes have them:
@@ -18,6 +18,16 @@
 struct wal_memory;
 
 void wal_memory_free(struct wal_memory *memory);
+
+/*! \brief Return a copy of a position that lives as long as \p memory. */
+const struct position *position_keep(struct wal_memory **memory, struct position p);
+
+/*! \brief Parse an LSN as PostgreSQL shows it, as in 0/3000148. */
+bool lsn_parse(const char *text, uint64_t *ret) OCF_MUST_CHECK;
+
+/*! \brief Give a position the ancestry in the text of its timeline's history file. */
+bool position_add_history(struct position *p, const char *history,
+                          struct wal_memory **memory) OCF_MUST_CHECK;
 
 bool position_parse(const char *text, struct wal_memory **memory,
                     struct position *ret) OCF_MUST_CHECK;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-#include "wal_text.h"
+#include "rules/wal_text.h"
 
 #include "base/memory.h"
 #include "base/parse.h"
@@ -44,6 +44,15 @@ wal_memory_free(struct wal_memory *memory)
     }
 }
 
+const struct position *
+position_keep(struct wal_memory **memory, struct position p)
+{
+    struct position *copy = keep(memory, NEW(struct position, 1));
+
+    *copy = p;
+    return copy;
+}
+
 static bool
 parse_hex(const char *text, size_t n_digits, uint64_t *ret)
 {
@@ -51,11 +60,56 @@ parse_hex(const char *text, size_t n_digits, uint64_t *ret)
         strspn(text, "0123456789ABCDEF") != n_digits) {
         return false;
     }
-    *ret = 0;
-    for (size_t i = 0; i < n_digits; i++) {
-        *ret = *ret * 16 + (uint64_t)(text[i] <= '9' ? text[i] - '0' : text[i] - 'A' + 10);
-    }
+    *ret = strtoull(text, nullptr, 16);
     return true;
+}
+
+static bool
+parse_half(const char *text, uint64_t *ret)
+{
+    size_t len = text == nullptr ? 0 : strlen(text);
+
+    return len > 0 && len <= LSN_DIGITS / 2 && parse_hex(text, len, ret);
+}
+
+bool
+lsn_parse(const char *text, uint64_t *ret)
+{
+    OCF_FREE char *copy = must_have(strdup(text));
+    char *rest = copy;
+    uint64_t high = 0;
+    uint64_t low = 0;
+
+    if (!parse_half(strsep(&rest, "/"), &high) || !parse_half(rest, &low)) {
+        return false;
+    }
+    *ret = high << 32 | low;
+    return true;
+}
+
+/* Each line is "TIMELINE LSN REASON", the oldest first. Others are empty or comments. */
+bool
+position_add_history(struct position *p, const char *history, struct wal_memory **memory)
+{
+    OCF_FREE char *copy = must_have(strdup(history));
+    char *lines = copy;
+
+    p->origin = nullptr;
+    for (char *line = nullptr; (line = strsep(&lines, "\n")) != nullptr;) {
+        struct position origin = {.origin = p->origin};
+        uint64_t timeline = 0;
+
+        if (!parse_number(strsep(&line, " \t"), &timeline)) {
+            continue;
+        }
+        if (line == nullptr || timeline >= p->timeline ||
+            !lsn_parse(strsep(&line, " \t"), &origin.lsn)) {
+            return false;
+        }
+        origin.timeline = (uint32_t)timeline;
+        p->origin = position_keep(memory, origin);
+    }
+    return p->timeline == 1 || p->origin != nullptr;
 }
 
 static bool

@@ -2,7 +2,7 @@
 #ifndef OCF_AWS_PROMOTION_H
 #define OCF_AWS_PROMOTION_H
 
-#include "position.h"
+#include "rules/position.h"
 
 /*
  * The cluster stores a record of each promotion before it happens, and only after a comparison has

@@ -4,8 +4,8 @@
 
 /* The decisions inside one cluster. docs/develop/replication.md says why they lose no commit. */
 
-#include "answer.h"
-#include "promotion.h"
+#include "rules/answer.h"
+#include "rules/promotion.h"
 
 /* --- two or three nodes --- */
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-#include "position.h"
+#include "rules/position.h"
 
 /* Two promotions at one place give their timelines the same number, and differ only by epoch. */
 static bool

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-#include "regions.h"
+#include "rules/regions.h"
 
 enum takeover_verdict
 may_take_over(const struct takeover_facts *f)

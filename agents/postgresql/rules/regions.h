@@ -2,8 +2,8 @@
 #ifndef OCF_AWS_DECIDE_REGIONS_H
 #define OCF_AWS_DECIDE_REGIONS_H
 
-#include "answer.h"
 #include "base/macros.h"
+#include "rules/answer.h"
 
 /* The rules between two regions, for the database and for the mirror. See replication.md. */
 

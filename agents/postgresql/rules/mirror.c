@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-#include "mirror.h"
+#include "rules/mirror.h"
 
-#include "regions.h"
+#include "rules/regions.h"
 
 /* DRBD does not start on such a node until an operator has decided about its data. */
 static bool

@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#ifndef OCF_AWS_POSTGRESQL_FACTS_H
+#define OCF_AWS_POSTGRESQL_FACTS_H
+
+#include "rules/nodes.h"
+
+/* What a node can find out about its database. The folder server/ fills these structs. */
+
+constexpr size_t NODES_MAX = 9;
+
+enum server_role {
+    SERVER_DOWN,
+    SERVER_ORPHANED, /* processes are left, but no postmaster */
+    SERVER_STANDBY,
+    SERVER_PRIMARY,
+};
+
+/* The running server. Finding this out starts no program. */
+struct server_view {
+    enum server_role role;
+    bool is_open;          /* it has answered a query; otherwise only the next member is known */
+    uint64_t replayed_lsn; /* of a standby, or less; 0 if not known */
+    bool is_streaming;
+    struct position received; /* of a standby that streams */
+    /* Of a primary: what the standby of each member has replayed of its timeline. */
+    struct position standbys[NODES_MAX];
+};
+
+enum data_state {
+    DATA_STANDBY, /* it runs as a standby, or has last run as one, or is a new copy */
+    DATA_CLOSED,  /* it was shut down as a primary */
+    DATA_UNCLEAN, /* it runs as a primary, or has crashed as one and has not replayed all yet */
+};
+
+/* The data directory. */
+struct data_view {
+    enum data_state state;
+    bool has_written;     /* as in struct record_facts */
+    struct position end;  /* with its whole ancestry */
+    uint64_t restart_lsn; /* where a recovery begins */
+    struct promotion record;
+};
+
+/* The active database, as another node sees it. */
+struct source_view {
+    struct position end;
+    struct position shared; /* as in struct rewind_facts */
+    struct promotion record;
+};
+
+enum volume_state {
+    VOLUMES_OWN, /* or their ids are not known */
+    VOLUMES_RESTORED,
+    VOLUMES_TORN, /* only a tablespace was restored, which no replay repairs */
+};
+
+#endif

@@ -1,0 +1,127 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "server/look.h"
+
+#include "base/parse.h"
+#include "server/data.h"
+#include "server/sql.h"
+
+#include <strings.h>
+
+/*
+ * A standby gives one row, and a primary one more for each standby. Unlike flush_lsn, replay_lsn is
+ * always the end of a record. A standby that is ahead reports more than it was sent.
+ */
+static const char query[] =
+    "SELECT 'standby', '', received_tli::text, pg_last_wal_replay_lsn(), flushed_lsn "
+    "FROM (SELECT) one LEFT JOIN pg_stat_wal_receiver ON status = 'streaming' "
+    "WHERE pg_is_in_recovery() "
+    "UNION ALL SELECT 'primary', '', "
+    "('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint::text, NULL, NULL "
+    "WHERE NOT pg_is_in_recovery() "
+    "UNION ALL (SELECT 'sender', application_name, NULL, replay_lsn, NULL FROM pg_stat_replication "
+    "WHERE state IN ('catchup', 'streaming') AND replay_lsn <= sent_lsn "
+    "AND usename = '" REPLICATION_ROLE "' ORDER BY backend_start)";
+
+enum column { KIND, NAME, TIMELINE, REPLAYED, RECEIVED };
+
+static uint32_t
+timeline_of(const struct rows *rows, size_t row)
+{
+    uint64_t timeline = 0;
+
+    return parse_number(rows_get(rows, row, TIMELINE), &timeline) ? (uint32_t)timeline : 0;
+}
+
+static uint64_t
+lsn_of(const struct rows *rows, size_t row, enum column column)
+{
+    uint64_t lsn = 0;
+
+    return lsn_parse(rows_get(rows, row, column), &lsn) ? lsn : 0;
+}
+
+static void
+take_standbys(const struct server *s, const struct rows *rows, struct position current,
+              const char *const names[], size_t n_names, struct server_view *ret)
+{
+    struct wal_memory *memory = nullptr;
+    bool is_known = n_names > 0 && wal_add_history(s, &current, &memory, nullptr) == 0;
+    const uint64_t began_lsn = current.origin == nullptr ? 0 : current.origin->lsn;
+
+    wal_memory_free(memory);
+    for (size_t row = 0; is_known && row < rows_count(rows); row++) {
+        for (size_t i = 0; i < n_names; i++) {
+            if (strcasecmp(rows_get(rows, row, NAME), names[i]) == 0 &&
+                lsn_of(rows, row, REPLAYED) > began_lsn) {
+                ret->standbys[i] = (struct position){.timeline = current.timeline,
+                                                     .lsn = lsn_of(rows, row, REPLAYED)};
+            }
+        }
+    }
+}
+
+static void
+take_rows(const struct server *s, const struct rows *rows, const char *const names[],
+          size_t n_names, struct server_view *ret)
+{
+    ret->is_open = true;
+    for (size_t row = 0; row < rows_count(rows); row++) {
+        const struct position at = {.timeline = timeline_of(rows, row),
+                                    .lsn = lsn_of(rows, row, RECEIVED)};
+
+        if (strcmp(rows_get(rows, row, KIND), "standby") == 0) {
+            ret->role = SERVER_STANDBY;
+            ret->replayed_lsn = lsn_of(rows, row, REPLAYED);
+            ret->is_streaming = position_exists(at);
+            ret->received = at;
+        } else if (strcmp(rows_get(rows, row, KIND), "primary") == 0) {
+            ret->role = SERVER_PRIMARY;
+            take_standbys(s, rows, at, names, n_names, ret);
+        }
+    }
+}
+
+static int
+look_at_processes(const struct server *s, struct look *ret, struct err *e)
+{
+    OCF_PROCESSES struct processes all = {};
+
+    TRY(processes_find(s, &all, e));
+    const struct process *startup = processes_first(&all, PROCESS_STARTUP);
+
+    if (processes_first(&all, PROCESS_POSTMASTER) == nullptr) {
+        ret->view.role = all.n == 0 ? SERVER_DOWN : SERVER_ORPHANED;
+    } else if (startup != nullptr) {
+        /* An open standby has this process too. */
+        ret->is_recovering = ret->refusal.code == 0 || ret->view.role == SERVER_PRIMARY;
+        ret->work = processes_work(&all, deadline_now_ms(s->deadline));
+        memcpy(ret->segment, startup->segment, sizeof(ret->segment));
+    }
+    return 0;
+}
+
+int
+server_look(const struct server *s, const char *const names[], size_t n_names, struct look *ret,
+            struct err *e)
+{
+    const enum postmaster_state state = postmaster_find(s).state;
+    OCF_ROWS struct rows *rows = nullptr;
+
+    *ret = (struct look){.view.role = data_is_for_standby(s) ? SERVER_STANDBY : SERVER_PRIMARY};
+    if (state == POSTMASTER_STOPPING) {
+        return err_set(e, ERR_SERVICE, "PostgreSQL is shutting down");
+    }
+    if (state == POSTMASTER_READY) {
+        int rc = sql_query(s, nullptr, query, &rows, &ret->refusal);
+
+        if (rc == 0) {
+            take_rows(s, rows, names, n_names, &ret->view);
+            return 0;
+        }
+        if (rc != -ERR_CONNECT && rc != -ERR_REJECTED) {
+            *e = ret->refusal;
+            return rc;
+        }
+    }
+    return look_at_processes(s, ret, e);
+}

@@ -1,0 +1,145 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "server/sql.h"
+
+#include <libpq-fe.h>
+#include <poll.h>
+
+#define OCF_CONNECTION OCF_CLEANUP(finish)
+
+/* The owner of a database can change these settings. A standby refuses the level serializable. */
+#define OPTIONS                                                                                    \
+    "-c search_path=pg_catalog,pg_temp -c statement_timeout=0 -c log_statement=none "              \
+    "-c default_transaction_isolation=read\\ committed"
+
+/* Another node that is off or frozen gets this long to accept a connection. */
+constexpr int REMOTE_CONNECT_MS = 3000;
+
+/*
+ * Clients can use up all connections, even those for superusers, but not those that are kept for
+ * replication. A dump with --clean drops each of the two databases for a moment.
+ */
+static const struct way {
+    const char *database;
+    const char *replication;
+} ways[] = {{"postgres", "false"}, {"postgres", "database"}, {"template1", "false"}};
+
+static void
+finish(PGconn **c)
+{
+    PQfinish(*c);
+}
+
+void
+rows_done(struct rows **rows)
+{
+    PQclear((PGresult *)*rows);
+    *rows = nullptr;
+}
+
+size_t
+rows_count(const struct rows *rows)
+{
+    return (size_t)PQntuples((const PGresult *)rows);
+}
+
+const char *
+rows_get(const struct rows *rows, size_t row, size_t column)
+{
+    const PGresult *r = (const PGresult *)rows;
+
+    return row < rows_count(rows) && column < (size_t)PQnfields(r)
+               ? PQgetvalue(r, (int)row, (int)column)
+               : "";
+}
+
+static int
+await(const PGconn *c, struct deadline d, short events, struct err *e)
+{
+    int rc = deadline_poll(d, PQsocket(c), events);
+
+    return rc < 0 ? err_set(e, (enum err_code)(-rc), "PostgreSQL does not answer") : 0;
+}
+
+static void
+ignore_notice(void *, const char *)
+{
+}
+
+static int
+log_in(const struct server *s, const char *remote, const struct way *way, PGconn **ret,
+       struct err *e)
+{
+    const bool is_local = remote == nullptr;
+    /* libpq expands the first dbname, and skips empty values. Any user can make a socket in /tmp.
+     */
+    const char *const pairs[][2] = {{"dbname", is_local ? "sslmode=disable" : remote},
+                                    {"dbname", way->database},
+                                    {"replication", way->replication},
+                                    {"host", is_local ? s->sockets : ""},
+                                    {"port", PATH("%u", s->port)},
+                                    {"user", is_local ? s->user : ""},
+                                    {"requirepeer", is_local ? s->user : ""},
+                                    {"gssencmode", "disable"},
+                                    {"application_name", "ocf-aws@monitor"}, /* no name of a node */
+                                    {"options", OPTIONS},
+                                    {}};
+    const struct deadline d = is_local ? s->deadline : deadline_cap(s->deadline, REMOTE_CONNECT_MS);
+    const char *keywords[ARRAY_LEN(pairs)];
+    const char *values[ARRAY_LEN(pairs)];
+
+    for (size_t i = 0; i < ARRAY_LEN(pairs); i++) {
+        keywords[i] = pairs[i][0];
+        values[i] = pairs[i][1];
+    }
+    PGconn *c = *ret = must_have(PQconnectStartParams(keywords, values, true));
+    PostgresPollingStatusType next = PGRES_POLLING_WRITING;
+
+    (void)PQsetNoticeProcessor(c, ignore_notice, nullptr);
+    while (PQstatus(c) != CONNECTION_BAD && next != PGRES_POLLING_OK) {
+        TRY(await(c, d, next == PGRES_POLLING_READING ? POLLIN : POLLOUT, e));
+        next = PQconnectPoll(c);
+    }
+    return PQstatus(c) == CONNECTION_OK ? 0 : err_set(e, ERR_CONNECT, "%s", PQerrorMessage(c));
+}
+
+static int
+ask(PGconn *c, const char *query, struct deadline d, struct rows **ret, struct err *e)
+{
+    bool is_connected = PQsendQuery(c, query) != 0;
+
+    while (is_connected && PQisBusy(c) != 0) {
+        TRY(await(c, d, POLLIN, e));
+        is_connected = PQconsumeInput(c) != 0;
+    }
+    PGresult *result = is_connected ? PQgetResult(c) : nullptr;
+
+    *ret = (struct rows *)result;
+    if (PQresultStatus(result) == PGRES_TUPLES_OK || PQresultStatus(result) == PGRES_COMMAND_OK) {
+        return 0;
+    }
+    return err_set(e, ERR_REJECTED, "%s", PQerrorMessage(c));
+}
+
+int
+sql_query(const struct server *s, const char *remote, const char *query, struct rows **ret,
+          struct err *e)
+{
+    AS_OWNER(s);
+    OCF_ROWS struct rows *unwanted = nullptr;
+    struct err first = {};
+
+    for (const struct way *way = ways; way < ways + ARRAY_LEN(ways); way++) {
+        OCF_CONNECTION PGconn *c = nullptr;
+        struct err why = {};
+
+        if (log_in(s, remote, way, &c, &why) == 0) {
+            return ask(c, query, s->deadline, ret == nullptr ? &unwanted : ret, e);
+        }
+        first = way == ways || why.code != -ERR_CONNECT ? why : first;
+        if (why.code != -ERR_CONNECT) {
+            break;
+        }
+    }
+    *e = first;
+    return e->code;
+}

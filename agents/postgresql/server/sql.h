@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#ifndef OCF_AWS_POSTGRESQL_SQL_H
+#define OCF_AWS_POSTGRESQL_SQL_H
+
+#include "server/owner.h"
+
+/* Queries through libpq, as the owner. */
+
+struct rows;
+
+#define OCF_ROWS OCF_CLEANUP(rows_done)
+
+void rows_done(struct rows **rows);
+
+size_t rows_count(const struct rows *rows);
+
+/*! \brief Return a value as text; "" for NULL or a row that does not exist. */
+const char *rows_get(const struct rows *rows, size_t row, size_t column);
+
+/*!
+ * \brief Run a query that may be repeated
+ *
+ * \param[in] remote  a connection string without a database; nullptr for the server of this node
+ * \param[out] ret    may be nullptr
+ *
+ * \return 0; -ERR_TIMEOUT if the server has not answered by the deadline; -ERR_CONNECT if it
+ *         cannot be reached or refuses each login; -ERR_REJECTED if the query has failed
+ */
+int sql_query(const struct server *s, const char *remote, const char *query, struct rows **ret,
+              struct err *e) OCF_MUST_CHECK;
+
+#endif

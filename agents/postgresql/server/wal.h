@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#ifndef OCF_AWS_POSTGRESQL_WAL_H
+#define OCF_AWS_POSTGRESQL_WAL_H
+
+#include "rules/facts.h"
+#include "rules/wal_text.h"
+#include "server/processes.h"
+
+/*
+ * Read the WAL on disk. A database that has been restarted does not report where it ends, and a
+ * stopped one cannot.
+ */
+
+struct segment_name {
+    char text[SEGMENT_NAME_LEN + 1];
+};
+
+struct segments {
+    struct segment_name *items; /* sorted */
+    size_t n;
+};
+
+#define OCF_SEGMENTS OCF_CLEANUP(segments_done)
+
+void segments_done(struct segments *all);
+
+int segments_list(const struct server *s, struct segments *ret, struct err *e) OCF_MUST_CHECK;
+
+/*! \brief Return the name of the segment that has a position. */
+struct segment_name segment_at(struct position p, uint64_t segment_size);
+
+/*! \brief Return where a segment begins. */
+struct position segment_start(const char *name, uint64_t segment_size);
+
+/*! \brief Give a position the ancestry of its timeline on this node. */
+int wal_add_history(const struct server *s, struct position *p, struct wal_memory **memory,
+                    struct err *e) OCF_MUST_CHECK;
+
+/*! \brief Find the end of the last whole record of the latest timeline, with its ancestry. */
+int wal_find_end(const struct server *s, uint64_t segment_size, struct wal_memory **memory,
+                 struct position *ret, struct err *e) OCF_MUST_CHECK;
+
+/* The first bytes of a timeline. They have the time of its promotion. */
+struct wal_mark {
+    struct segment_name segment;
+    uint64_t offset;
+    char hex[2 * 42 + 1]; /* "" if this node lacks them */
+};
+
+/*! \brief Read the mark of the timeline of \p end, which must have its ancestry. */
+struct wal_mark wal_read_mark(const struct server *s, uint64_t segment_size, struct position end);
+
+#endif
