@@ -41,9 +41,9 @@ static const struct param rows[] = {
      .default_text = "/run/postgresql",
      .offset = offsetof(struct params, sockets),
      .shortdesc = {"Directory of the socket", "ソケットのディレクトリ"},
-     .longdesc = {"The directory in which the agent connects to the database. A plain resource "
-                  "puts the socket there; with nodes, the configuration must do that.",
-                  "エージェントがデータベースに接続するディレクトリ。通常のリソースでは、ここに"
+     .longdesc = {"The directory of the socket, which the start creates if it is missing. A plain "
+                  "resource puts the socket there; with nodes, the configuration must do that.",
+                  "ソケットのディレクトリ。なければ起動時に作成します。通常のリソースでは、ここに"
                   "ソケットを作成します。nodes を指定する場合は、設定ファイルでも指定します。"}},
     {.name = "pgdba",
      .type = PARAM_STRING,

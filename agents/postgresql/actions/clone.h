@@ -39,7 +39,4 @@ int clone_after_promotion(struct node *n, size_t active) OCF_MUST_CHECK;
 /*! \brief For an operator: offer this database. -ERR_NOT_FOUND if the instance is not started. */
 int clone_resume(struct node *n, bool is_forced) OCF_MUST_CHECK;
 
-/*! \brief Remove the records that the active database lacks. This may take long. */
-int clone_repair(struct node *n, size_t active) OCF_MUST_CHECK;
-
 #endif

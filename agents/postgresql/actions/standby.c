@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "actions/standby.h"
 
-#include "actions/clone.h"
 #include "actions/comparison.h"
 
 #include <sys/param.h>

@@ -18,6 +18,9 @@ bool standby_is_at_rest(const struct server_view *view, const struct notes *note
 /*! \brief The monitor of such a standby. Usually it starts no program. */
 int standby_watch(struct node *n, const struct server_view *view, size_t source) OCF_MUST_CHECK;
 
+/*! \brief Remove the records that the active database lacks. This may take long. */
+int clone_repair(struct node *n, size_t active) OCF_MUST_CHECK;
+
 /*! \brief Stop the server, while the instance stays started. */
 int standby_rest(struct node *n) OCF_MUST_CHECK;
 

@@ -6,7 +6,6 @@
  * the clock, so the models in ../tests can run them in every order of events.
  */
 #include "decide/question.h"
-#include "rules/mirror.h"
 
 #include <stdio.h>
 

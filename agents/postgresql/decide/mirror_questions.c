@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The decisions of mirror.h on the command line. */
 #include "base/parse.h"
+#include "decide/question.h"
 #include "rules/mirror.h"
 #include "rules/regions.h"
 

@@ -23,6 +23,7 @@ struct question {
     void (*ask)(struct facts *f, struct buf *ret);
 };
 
+extern const struct question mirror_questions[];
 extern const struct question nodes_questions[];
 extern const struct question promotion_questions[];
 extern const struct question region_questions[];

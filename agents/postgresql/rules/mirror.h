@@ -2,7 +2,7 @@
 #ifndef OCF_AWS_DECIDE_MIRROR_H
 #define OCF_AWS_DECIDE_MIRROR_H
 
-#include "decide/question.h"
+#include "base/macros.h"
 
 /*
  * The decisions of the program mirror. A command looks at the cluster, asks for its next step,
@@ -95,7 +95,5 @@ enum mirror_state mirror_state(const struct mirror_facts *f);
 
 /*! \brief Whether a usable disk has the writes of both nodes up to the time that is on it. */
 bool mirror_has_true_time(const struct mirror_facts *f);
-
-extern const struct question mirror_questions[];
 
 #endif

@@ -53,6 +53,17 @@ position_keep(struct wal_memory **memory, struct position p)
     return copy;
 }
 
+uint64_t
+hex_value(const char *text, size_t n_digits)
+{
+    uint64_t value = 0;
+
+    for (size_t i = 0; i < n_digits && text[i] != '\0'; i++) {
+        value = value * 16 + (uint64_t)(text[i] <= '9' ? text[i] - '0' : text[i] - 'A' + 10);
+    }
+    return value;
+}
+
 static bool
 parse_hex(const char *text, size_t n_digits, uint64_t *ret)
 {
@@ -60,7 +71,7 @@ parse_hex(const char *text, size_t n_digits, uint64_t *ret)
         strspn(text, "0123456789ABCDEF") != n_digits) {
         return false;
     }
-    *ret = strtoull(text, nullptr, 16);
+    *ret = hex_value(text, n_digits);
     return true;
 }
 

@@ -22,6 +22,9 @@ void wal_memory_free(struct wal_memory *memory);
 /*! \brief Return a copy of a position that lives as long as \p memory. */
 const struct position *position_keep(struct wal_memory **memory, struct position p);
 
+/*! \brief Return the value of digits from 0 to F, such as those in the name of a segment. */
+uint64_t hex_value(const char *text, size_t n_digits);
+
 /*! \brief Parse an LSN as PostgreSQL shows it, as in 0/3000148. */
 bool lsn_parse(const char *text, uint64_t *ret) OCF_MUST_CHECK;
 

@@ -11,7 +11,9 @@
 #include <sys/stat.h>
 
 constexpr int PROC_FILE_MAX = 1024;
-constexpr int STATUS_LINE = 8; /* of postmaster.pid. Source: src/include/utils/pidfile.h */
+
+/* The lines of postmaster.pid. Source: src/include/utils/pidfile.h */
+enum { PID_LINE, SOCKET_LINE = 4, STATUS_LINE = 7, PID_FILE_LINES };
 
 /* A process that only polls needs less than this much time of the processor, in clock ticks. */
 constexpr int WORK_TICKS = 50;
@@ -80,24 +82,27 @@ struct postmaster
 postmaster_find(const struct server *s)
 {
     OCF_BUF struct buf text = BUF_INIT(SMALL_FILE_MAX);
-    const char *status = nullptr;
+    const char *line[PID_FILE_LINES];
 
     (void)!file_read(s, PATH("%s/postmaster.pid", s->data), &text, nullptr);
     char *lines = text.data;
-    pid_t pid = pid_of(strsep(&lines, "\n"));
 
-    if (pid == 0 || !is_of_server(s, real_data(s, (char[PATH_MAX]){}), pid)) {
+    for (size_t i = 0; i < ARRAY_LEN(line); i++) {
+        line[i] = lines == nullptr ? "" : strsep(&lines, "\n");
+    }
+    struct postmaster p = {.pid = pid_of(line[PID_LINE]), .state = POSTMASTER_STARTING};
+
+    if (p.pid == 0 || !is_of_server(s, real_data(s, (char[PATH_MAX]){}), p.pid)) {
         return (struct postmaster){};
     }
-    for (int line = 2; line <= STATUS_LINE; line++) {
-        status = strsep(&lines, "\n");
+    if (text_begins_with(line[STATUS_LINE], "ready")) {
+        p.state = POSTMASTER_READY;
+    } else if (text_begins_with(line[STATUS_LINE], "stopping")) {
+        p.state = POSTMASTER_STOPPING;
     }
-    if (status != nullptr && text_begins_with(status, "ready")) {
-        return (struct postmaster){pid, POSTMASTER_READY};
-    }
-    return (struct postmaster){pid, status != nullptr && text_begins_with(status, "stopping")
-                                        ? POSTMASTER_STOPPING
-                                        : POSTMASTER_STARTING};
+    (void)snprintf(p.sockets, sizeof(p.sockets), "%s",
+                   line[SOCKET_LINE][0] == '/' ? line[SOCKET_LINE] : s->sockets);
+    return p;
 }
 
 /*
@@ -193,7 +198,10 @@ field(const char *text, int index)
         text += strcspn(text, " \n");
         text += strspn(text, " \n");
     }
-    return strtoull(text, nullptr, 10);
+    OCF_FREE char *digits = must_have(strndup(text, strcspn(text, " \n")));
+    uint64_t number = 0;
+
+    return parse_number(digits, &number) ? number : 0;
 }
 
 uint64_t

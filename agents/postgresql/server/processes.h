@@ -23,6 +23,7 @@ enum postmaster_state {
 struct postmaster {
     pid_t pid;
     enum postmaster_state state;
+    char sockets[DIRECTORY_MAX]; /* where its first socket really is */
 };
 
 /*! \brief Find the postmaster by its pid file. This does not look at any other process. */

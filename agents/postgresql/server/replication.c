@@ -85,8 +85,8 @@ replica_ask(const struct replica *r, const char *address, const struct control *
     if (sql_query(&limited, buf_str(&conninfo), buf_str(&query), &rows, e) < 0) {
         return err_prefix(e, "%s: ", address);
     }
-    *ret = (struct source_view){.end.timeline =
-                                    (uint32_t)strtoul(rows_get(rows, 0, TIMELINE), nullptr, 16)};
+    *ret =
+        (struct source_view){.end.timeline = (uint32_t)hex_value(rows_get(rows, 0, TIMELINE), 8)};
     if (!lsn_parse(rows_get(rows, 0, END), &ret->end.lsn) ||
         !position_add_history(&ret->end, rows_get(rows, 0, HISTORY), memory) ||
         !promotion_parse(rows_get(rows, 0, RECORD), memory, &ret->record) ||

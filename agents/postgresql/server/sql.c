@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "server/sql.h"
 
+#include "server/processes.h"
+
 #include <libpq-fe.h>
 #include <poll.h>
 
@@ -70,12 +72,13 @@ log_in(const struct server *s, const char *remote, const struct way *way, PGconn
        struct err *e)
 {
     const bool is_local = remote == nullptr;
+    const struct postmaster own = is_local ? postmaster_find(s) : (struct postmaster){};
     /* libpq expands the first dbname, and skips empty values. Any user can make a socket in /tmp.
      */
     const char *const pairs[][2] = {{"dbname", is_local ? "sslmode=disable" : remote},
                                     {"dbname", way->database},
                                     {"replication", way->replication},
-                                    {"host", is_local ? s->sockets : ""},
+                                    {"host", own.sockets},
                                     {"port", PATH("%u", s->port)},
                                     {"user", is_local ? s->user : ""},
                                     {"requirepeer", is_local ? s->user : ""},
@@ -90,6 +93,9 @@ log_in(const struct server *s, const char *remote, const struct way *way, PGconn
     for (size_t i = 0; i < ARRAY_LEN(pairs); i++) {
         keywords[i] = pairs[i][0];
         values[i] = pairs[i][1];
+    }
+    if (is_local && own.state == POSTMASTER_ABSENT) {
+        return err_set(e, ERR_CONNECT, "PostgreSQL does not run");
     }
     PGconn *c = *ret = must_have(PQconnectStartParams(keywords, values, true));
     PostgresPollingStatusType next = PGRES_POLLING_WRITING;

@@ -85,10 +85,7 @@ segment_at(struct position p, uint64_t segment_size)
 static uint64_t
 name_part(const char *name, size_t index)
 {
-    char digits[9] = "";
-
-    memcpy(digits, name + 8 * index, 8);
-    return strtoull(digits, nullptr, 16);
+    return hex_value(name + 8 * index, 8);
 }
 
 struct position

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "state/repair.h"
 
-#include "actions/clone.h"
+#include "actions/standby.h"
 #include "base/log.h"
 
 #include <errno.h>
