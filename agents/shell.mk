@@ -4,7 +4,7 @@
 # They run in /usr/libexec/ocf-aws, the path by which configurations name them.
 LIBEXEC   := $(addprefix $(B)/libexec/,postgresql postgresql-psql postgresql-alert watchdog mirror \
              drbd-fence-peer drbd-try-handler postgresql-rejoin.conf ocf-shellfuncs)
-LIBEXEC   += $(addprefix $(B)/libexec/,postgresql-query postgresql-closed postgresql-reserve.conf drbd-secret import)
+LIBEXEC   += $(addprefix $(B)/libexec/,postgresql-closed postgresql-reserve.conf drbd-secret import)
 # The agents of the provider ocf-aws, which wrap other agents and programs.
 WRAPPERS  := $(B)/provider/pgsql $(B)/provider/remote-copy $(B)/provider/drbd
 WRAPPERS  += $(B)/provider/Filesystem
@@ -30,7 +30,7 @@ $(B)/libexec/postgresql: $(call postgresql_parts,head $(POSTGRESQL_BASICS) $(POS
 $(B)/libexec/postgresql-psql: $(B)/joined/postgresql-psql
 $(B)/libexec/postgresql-alert: $(B)/joined/postgresql-alert
 $(B)/libexec/postgresql-rejoin.conf: $(HOOKS)/postgresql-rejoin.conf
-$(B)/libexec/postgresql-query $(B)/libexec/postgresql-closed: $(B)/libexec/%: $(B)/joined/%
+$(B)/libexec/postgresql-closed: $(B)/joined/postgresql-closed
 $(B)/libexec/postgresql-reserve.conf: $(HOOKS)/postgresql-reserve.conf
 $(B)/libexec/ocf-shellfuncs: $(HOOKS)/ocf-shellfuncs
 $(B)/provider/pgsql: $(B)/provider/%: $(HOOKS)/%

@@ -40,15 +40,13 @@ def shell(lab: Lab, node: str, script: str) -> str:
     return lab.exec(node, "sh", "-ec", f"cd /; {script}", timeout_s=SETTLE_S).stdout
 
 
-def ask(
-    lab: Lab, node: str, query: str, hook: str = "psql", **meta: str
-) -> subprocess.CompletedProcess[str]:
+def ask(lab: Lab, node: str, query: str, **meta: str) -> subprocess.CompletedProcess[str]:
     parameters = {"pgctl": f"{programs()}/pg_ctl", "pgdata": DATA, "tmpdir": OWN}
     parameters |= {"socketdir": "/tmp", "node_list": "n1 n2"}
     parameters |= {f"CRM_meta_{name}": value for name, value in meta.items()}
     argv = [*AS_POSTGRES.split(), "env", "--chdir=/"]
     argv += [f"OCF_RESKEY_{name}={value}" for name, value in parameters.items()]
-    argv += [f"{SCRIPT}-{hook}", "-U", "postgres", "template1", "-h", "/tmp", "-Atc", query]
+    argv += [f"{SCRIPT}-psql", "-U", "postgres", "template1", "-h", "/tmp", "-Atc", query]
     return lab.exec(node, *argv, check=False)
 
 
@@ -141,17 +139,15 @@ def test_start_leaves_the_lock_of_a_database_that_may_need_a_rewind(pair: Lab) -
 
 def test_full_database_answers_and_a_stopped_one_does_not(pair: Lab) -> None:
     with without_free_connection(pair, "n1"), without_free_connection(pair, "n2"):
-        for hook in ("psql", "query"):
-            assert [ask(pair, node, ROLE, hook).stdout for node in ("n1", "n2")] == ["f\n", "t\n"]
+        assert [ask(pair, node, ROLE).stdout for node in ("n1", "n2")] == ["f\n", "t\n"]
         assert ask(pair, "n1", STANDBYS).stdout == SYNC
         assert shell(pair, "n1", f"{SCRIPT} check-role") == "usable\n"
         shell(pair, "n2", f"{PG_CTL} stop")
         assert "has all records of this one" in shell(pair, "n2", f"{SCRIPT} rejoin")
         source = pair.topology.nodes["n1"].enis[0].ip
         shell(pair, "n2", f"find {DATA} -mindepth 1 -delete; {SCRIPT} standby {source}")
-    for hook in ("psql", "query"):
-        failed = ask(pair, "n2", ROLE, hook)
-        assert (failed.returncode, failed.stdout, "psql: error" in failed.stderr) == (2, "", True)
+    failed = ask(pair, "n2", ROLE)
+    assert (failed.returncode, failed.stdout, "psql: error" in failed.stderr) == (2, "", True)
 
 
 def test_hooks_answer_for_a_standby_that_subtransactions_keep_closed(pair: Lab) -> None:
@@ -173,32 +169,18 @@ def test_hooks_answer_for_a_standby_that_subtransactions_keep_closed(pair: Lab) 
     assert sql(pair, "n2", ROLE) == "f\n"
 
 
-def test_agent_of_a_replicated_disk_takes_a_full_database_for_alive(pair: Lab) -> None:
-    def monitor(psql: str) -> int:
-        given = (f"pgctl={programs()}/pg_ctl", f"pgdata={DATA}", "socketdir=/tmp", f"psql={psql}")
-        argv = ["env", "OCF_ROOT=/usr/lib/ocf", *(f"OCF_RESKEY_{each}" for each in given)]
-        agent = "/usr/lib/ocf/resource.d/heartbeat/pgsql"
-        return pair.exec("n1", *argv, agent, "monitor", check=False).returncode
-
-    with without_free_connection(pair, "n1"):
-        assert (monitor(f"{programs()}/psql"), monitor(f"{SCRIPT}-query")) == (1, 0)
-    shell(pair, "n1", f"mv {DATA}/base {DATA}/lost")
-    assert monitor(f"{SCRIPT}-query") == 1
-
-
 def test_queries_ignore_the_search_path_of_the_database(pair: Lab) -> None:
     own = "CREATE FUNCTION public.btrim(text, text) RETURNS text RETURN 'other'"
     sql(pair, "n1", f"{own}; ALTER DATABASE postgres SET search_path = public, pg_catalog")
     assert ask(pair, "n1", STANDBYS).stdout == SYNC
 
 
-@pytest.mark.parametrize("hook", ["psql", "query"])
-def test_queries_ignore_the_preferences_of_the_administrator(pair: Lab, hook: str) -> None:
+def test_queries_ignore_the_preferences_of_the_administrator(pair: Lab) -> None:
     shell(pair, "n2", r"mount -t tmpfs home ~postgres; printf '%s\n' '\timing' >~postgres/.psqlrc")
     settings = "default_transaction_isolation=serializable statement_timeout=100"
     shell(pair, "n2", f"printf '%s\\n' {settings} >>{DATA}/postgresql.conf; {PG_CTL} restart")
-    assert ask(pair, "n2", ROLE, hook).stdout == "t\n"
-    assert ask(pair, "n2", "SELECT 1 FROM pg_sleep(0.2)", hook).stdout == "1\n"
+    assert ask(pair, "n2", ROLE).stdout == "t\n"
+    assert ask(pair, "n2", "SELECT 1 FROM pg_sleep(0.2)").stdout == "1\n"
 
 
 def test_failure_of_decide_neither_fails_a_monitor_nor_lets_commits_go_on(pair: Lab) -> None:
