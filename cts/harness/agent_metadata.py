@@ -7,8 +7,10 @@ import subprocess
 from dataclasses import dataclass
 from xml.etree import ElementTree
 
+from lab.handle import Lab
 from lab.topology import PUBLIC_IP, SECONDARY, VIP, ZONE
 
+from harness import postgresql_version
 from harness.agent_runner import AGENTS, Outcome, ocf_environment
 
 # Exit codes for wrong parameters, on this node or on all.
@@ -26,16 +28,25 @@ REQUIRED = {
     "instance-health": {},
     "ipsec-tunnel": {"connection": "osaka"},
     "nlb-health-probe": {"port": "9000"},
+    "postgresql": {"pgdata": "/srv/database", "bindir": postgresql_version.programs()},
     "route-table-vip": {"ip": VIP},
     "route53-record": {"name": f"db.{ZONE}", "zone": ZONE},
     "secondary-ip": {"ip": SECONDARY},
     "transit-gateway-vip": {"ip": VIP},
 }
 # Agents that do not call AWS.
-WITHOUT_POLICY = {"generic-service", "instance-health", "ipsec-tunnel"}
+WITHOUT_POLICY = {"generic-service", "instance-health", "ipsec-tunnel", "postgresql"}
 
 # Keeps agents away from the host's own state directory and from Pacemaker's log.
 HERE = {"HA_RSCTMP": "/proc/none", "PCMK_logfile": "none", "PCMK_logfacility": "none"}
+
+
+def provide(lab: Lab, agent: str) -> None:
+    """Give n1 what the agent needs to start with its REQUIRED parameters."""
+    if agent == "postgresql":
+        script = """[ -d "$0" ] || { install -d -o postgres "$0"
+            runuser -u postgres -- env --chdir=/ "$1/initdb" --no-sync "$0"; }"""
+        lab.exec("n1", "sh", "-ec", script, REQUIRED[agent]["pgdata"], REQUIRED[agent]["bindir"])
 
 
 def run(agent: str, *arguments: str, **parameters: str) -> Outcome:
@@ -73,7 +84,8 @@ class Parameter:
             return "-1"
         if self.name.endswith("_url") or self.name.endswith("proxy"):
             return "ftp://nowhere"
-        if re.fullmatch(r"[a-z]+", self.default or ""):
+        # The default of pgdba is the name of a user, and no choice.
+        if re.fullmatch(r"[a-z]+", self.default or "") and self.name != "pgdba":
             return "no-such-choice"
         return None
 

@@ -73,6 +73,8 @@ units_of_each_distribution_are_reported(void **)
         {HEARTBEAT("pgsql"), "postgresql.service", "unit-beside-cluster postgresql"},
         {HEARTBEAT("pgsql"), "postgresql-17.service", "unit-beside-cluster postgresql-17"},
         {HEARTBEAT("pgsqlms"), "postgresql@17-a.service", "unit-beside-cluster postgresql@17-a"},
+        {"provider='aws' type='postgresql'>", "postgresql.service",
+         "unit-beside-cluster postgresql"},
         {HEARTBEAT("mysql"), "mariadb.service", "unit-beside-cluster mariadb"},
         {HEARTBEAT("mysql"), "mysqld.service", "unit-beside-cluster mysqld"},
         {HEARTBEAT("mariadb"), "mysql.service", "unit-beside-cluster mysql"},
@@ -95,6 +97,7 @@ units_of_other_services_are_not_reported(void **)
 {
     assert_string_equal(found(HEARTBEAT("pgsql"), "postgresql-exporter.service"), "");
     assert_string_equal(found(HEARTBEAT("pgsql"), "mariadb.service"), "");
+    assert_string_equal(found(HEARTBEAT("postgresql"), "postgresql.service"), "");
     assert_string_equal(found(HEARTBEAT("Dummy"), "nginx.service"), "");
     assert_string_equal(found(OWN("start", "/opt/start"), "smbd.service"), "");
 }

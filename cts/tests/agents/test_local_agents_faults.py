@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""generic-service, instance-health and ipsec-tunnel under the faults that can affect them.
+"""generic-service, instance-health, ipsec-tunnel and postgresql under the faults that can affect them.
 
 They do not call AWS, so they are not in the fault matrix. test_generic_service.py, and
 test_instance_health.py and test_vpn.py in cluster/, test what they do.
@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from harness.agent_metadata import REQUIRED, WITHOUT_POLICY
+from harness.agent_metadata import REQUIRED, WITHOUT_POLICY, provide
 from harness.agent_runner import INTERVAL_MS, Runner
 from harness.lab_names import lab_name
 from harness.ocf import DEGRADED, FAILED, NOT_RUNNING, OK, SHORT_MS
@@ -50,6 +50,7 @@ def machines(agents: Path) -> Iterator[Lab]:
 def runner(machines: Lab, request: pytest.FixtureRequest) -> Iterator[Runner]:
     """One of the agents, stopped."""
     machines.clear_faults()
+    provide(machines, request.param)
     runner = Runner(machines, request.param, **REQUIRED[request.param])
     runner.clean()
     yield runner

@@ -11,7 +11,15 @@ from pathlib import Path
 
 import pytest
 from harness import ocf_tester
-from harness.agent_metadata import CONFIGURATION, REQUIRED, TEN_SCRIPTS, metadata, parameters, run
+from harness.agent_metadata import (
+    CONFIGURATION,
+    REQUIRED,
+    TEN_SCRIPTS,
+    metadata,
+    parameters,
+    provide,
+    run,
+)
 from harness.agent_runner import (
     AGENTS,
     LOG_FILE,
@@ -119,6 +127,8 @@ def test_every_action_has_a_timeout_in_seconds(agent: str) -> None:
     ["promote", "star", "monitorx", "start ", "START", "", "meta-data\n", "--hlep", "x" * 999],
 )
 def test_unknown_action(agent: str, action: str) -> None:
+    if action in {each.get("name") for each in metadata(agent).iterfind("actions/action")}:
+        pytest.skip("this agent has roles")
     done = run(agent, action)
     assert (done.code, done.stdout) == (UNIMPLEMENTED, "")
     assert action[:40].replace("\n", " ") in done.stderr
@@ -235,6 +245,7 @@ def machines() -> Iterator[Lab]:
 
 @pytest.fixture
 def runner(machines: Lab, agent: str) -> Iterator[Runner]:
+    provide(machines, agent)
     runner = Runner(machines, agent, **REQUIRED[agent])
     runner.clean()
     yield runner
@@ -248,7 +259,8 @@ def files(lab: Lab) -> set[str]:
     """
     argv = ["find", *WRITABLE]
     # A node sees this checkout at its original path, which may be below one of these directories.
-    for other in (f"{RSCTMP}/ocf-aws", str(REPOSITORY)):
+    # The last two belong to PostgreSQL's server.
+    for other in (f"{RSCTMP}/ocf-aws", str(REPOSITORY), "/run/postgresql", "/var/log/postgresql"):
         argv += ["-path", other, "-prune", "-o"]
     argv += ["(", "-type", "d", "-printf", "%p\\n", "-o", "-printf", "%p %s %T@\\n", ")"]
     found = lab.exec("n1", *argv).stdout.splitlines()
@@ -342,6 +354,7 @@ CHANGED = {
     "instance-health": {},
     "ipsec-tunnel": {"connection": "nagoya"},
     "nlb-health-probe": {"port": "9077"},
+    "postgresql": {"pgdata": "/srv/other"},
     "route-table-vip": {"ip": "10.1.0.77"},
     "route53-record": {"name": "other." + REQUIRED["route53-record"]["zone"]},
     "secondary-ip": {"ip": "10.0.1.77"},
@@ -402,6 +415,7 @@ def test_crm_describes_every_parameter(lab: Lab, agent: str) -> None:
 def test_ocf_tester_objects_only_to_the_metadata_of_ocf_1_1(lab: Lab, agent: str) -> None:
     if agent == "ipsec-tunnel":
         pytest.skip("its monitor needs a tunnel, see cluster/test_vpn.py")
+    provide(lab, agent)
     given = REQUIRED[agent].copy()
     if any(each.name == "disable_source_dest_check" for each in parameters(agent)):
         given["disable_source_dest_check"] = "true"  # else the monitor reports the check
@@ -412,6 +426,7 @@ def test_ocf_tester_objects_only_to_the_metadata_of_ocf_1_1(lab: Lab, agent: str
 def resource(lab: Lab, agent: str) -> Iterator[str]:
     """Create a resource that the cluster does not start by itself."""
     name = "forced"
+    provide(lab, agent)
     options = [f"{name}={value}" for name, value in REQUIRED[agent].items()]
     lab.exec("n1", "pcs", "resource", "create", name, f"ocf:aws:{agent}", *options, "--disabled")
     yield name

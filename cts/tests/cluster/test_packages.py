@@ -15,6 +15,7 @@ from harness.package import INSTALLED, PACKAGES, as_build
 from harness.service_watch import PATIENT_S, SETTLE_S, Watch
 from harness.web_group import ADDRESS, MONITOR_S
 from lab.handle import Lab
+from lab.machines.set_up import with_agent_of_postgresql
 from lab.state import REPOSITORY, until
 from lab.topology import SCENARIOS, WEB_PORT
 
@@ -46,13 +47,20 @@ def rpm(deb: Path) -> Path:
     return found
 
 
+@pytest.fixture(scope="module")
+def rpms(rpm: Path) -> list[Path]:
+    """The RPM, and that of the agent for PostgreSQL."""
+    return [rpm, rpm.with_name(rpm.name.replace("ocf-aws-", "ocf-aws-postgresql-"))]
+
+
 def unpack(deb: Path, root: Path) -> None:
-    """Install the package into a directory, like apt, without the packages that it needs."""
+    """Install both packages into a directory, like apt, without the packages that they need."""
     database = root / "var/lib/dpkg"
     for name in ("updates", "info", "triggers"):
         (database / name).mkdir(parents=True)
     (database / "status").touch()
-    run("dpkg", f"--root={root}", "--force-depends", "--force-script-chrootless", "--unpack", deb)
+    options = [f"--root={root}", "--force-depends", "--force-script-chrootless"]
+    run("dpkg", *options, "--unpack", *with_agent_of_postgresql(deb))
 
 
 @pytest.fixture
@@ -71,10 +79,11 @@ def files(directory: Path) -> set[str]:
 
 
 @pytest.fixture(scope="module")
-def rpm_root(rpm: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """The files of the RPM in a directory."""
+def rpm_root(rpms: list[Path], tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """The files of both RPMs in a directory."""
     directory = tmp_path_factory.mktemp("rpm")
-    run("sh", "-c", f"rpm2cpio {rpm} | cpio --quiet -id", cwd=directory)
+    for rpm in rpms:
+        run("sh", "-c", f"rpm2cpio {rpm} | cpio --quiet -id", cwd=directory)
     return directory
 
 
@@ -83,6 +92,23 @@ def test_both_packages_have_the_same_files(root: Path, rpm_root: Path) -> None:
     assert {path.name for path in (root / INSTALLED).iterdir()} == {
         path.parent.name for path in REPOSITORY.glob("agents/*/*.c") if "_" not in path.parent.name
     } - {"ocf-aws"}
+
+
+def test_only_the_package_of_the_agent_for_postgresql_needs_libpq(
+    deb: Path, rpms: list[Path]
+) -> None:
+    debs = with_agent_of_postgresql(deb)
+    wanted = {f"{INSTALLED}/postgresql"}
+    wanted |= {f"usr/share/man/{place}man7/ocf_aws_postgresql.7" for place in ("", "ja/")}
+    for packages, contents, needs, same_version in (
+        (debs, "dpkg-deb --contents {}", "dpkg-deb --field {} Depends", r"ocf-aws \(= "),
+        (rpms, "rpm -qpl {}", "rpm -qp --requires {}", r"ocf-aws\S* = "),
+    ):
+        main, own = (run(*contents.format(each).split()) for each in packages)
+        assert [name for name in wanted if name in main or name not in own] == []
+        main, own = (run(*needs.format(each).split()) for each in packages)
+        assert ("libpq" in main, "libpq" in own) == (False, True)
+        assert re.search(same_version, own)
 
 
 def test_agents_of_the_rpm_fail_over(rpm_root: Path, tmp_path: Path) -> None:
@@ -148,10 +174,11 @@ def test_packages_require_the_libcurl_of_their_build(deb: Path, rpm: Path) -> No
     assert re.search(rf"libcurl\S* >= {version}\n", run("rpm", "-qp", "--requires", rpm))
 
 
-def test_tools_of_the_distributions_find_nothing(deb: Path, rpm: Path) -> None:
-    run("lintian", "--allow-root", "--fail-on", "error,warning", deb, *PACKAGES.glob("*.dsc"))
+def test_tools_of_the_distributions_find_nothing(deb: Path, rpms: list[Path]) -> None:
+    debian = [*with_agent_of_postgresql(deb), *PACKAGES.glob("*.dsc")]
+    run("lintian", "--allow-root", "--fail-on", "error,warning", *debian)
     filters = REPOSITORY / "rpm" / "ocf-aws.rpmlintrc"
-    found = run("rpmlint", "-r", filters, rpm, *PACKAGES.glob("*.src.rpm"))
+    found = run("rpmlint", "-r", filters, *rpms, *PACKAGES.glob("*.src.rpm"))
     assert " 0 errors, 0 warnings" in found
 
 

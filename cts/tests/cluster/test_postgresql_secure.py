@@ -85,8 +85,8 @@ def test_socket_of_a_single_database_is_moved(agents):
         node.sh(f"""install -d -o postgres /srv/data; pg initdb -N /srv/data
             echo "unix_socket_directories = '/tmp'" >>/srv/data/postgresql.conf
             pcs node standby n2
-            pcs resource create db-postgres ocf:heartbeat:pgsql pgctl={programs}/pg_ctl \
-                psql={programs}/psql pgdata=/srv/data socketdir=/tmp --wait""")
+            pcs resource create db-postgres ocf:aws:postgresql bindir={programs} \
+                pgdata=/srv/data socketdir=/tmp --wait""")
         wait_for_notes(lab, SOCKET)
         assert "Stop it first" in node.refusal(f"{SCRIPT} reserve-socket 5432")
         run_by_prompt(

@@ -321,7 +321,8 @@ def test_full_volume_of_a_tablespace(lab: Lab) -> None:
     sql(lab, active, "DROP TABLESPACE space")
 
 
-def test_database_that_moves_with_its_files(lab: Lab) -> None:
+@pytest.mark.parametrize("agent", ["aws:postgresql bindir={}", "heartbeat:pgsql pgctl={}/pg_ctl"])
+def test_database_that_moves_with_its_files(lab: Lab, agent: str) -> None:
     """It runs on n1 only, as on a replicated disk."""
     programs, data = postgresql_version.programs(), "/srv/moving"
     # No Filesystem brings the directory, so `check` asks for it on the standbys.
@@ -330,17 +331,20 @@ def test_database_that_moves_with_its_files(lab: Lab) -> None:
     lab.exec("n1", "runuser", "-u", "postgres", "--", f"{programs}/initdb", "--no-sync", data)
     lab.exec("n1", "sh", "-c", f"echo 'port = 5433' >>{data}/{CONF}")
     create = (
-        f"pcs resource create moving ocf:heartbeat:pgsql pgctl={programs}/pg_ctl pgdata={data}"
+        f"pcs resource create moving ocf:{agent.format(programs)} pgdata={data}"
         " pgport=5433 --disabled; pcs constraint location moving prefers n1=1"
         "; pcs resource enable moving --wait=100"
     )
     lab.exec("n1", "sh", "-ec", create)
     try:
         until(lambda: takeover(check(lab), "n2", "moving") == "yes", SETTLE_S, "the checks", 1)
-        for file, line in [(CONF, "shared_buffers = much"), (CONF, "port = 1"), (HBA, "host all")]:
+        wrong = [(CONF, "shared_buffers = much"), (HBA, "host all")]
+        # Our agent gives the port on the command line.
+        for file, line in wrong if agent.startswith("aws") else [*wrong, (CONF, "port = 1")]:
             with appended(lab, "n1", f"{data}/{file}", line):
                 now = check(lab)
             assert now.finding("database-cannot-move"), line
             assert (now.code, now.services["moving"]["failover"]) == (CRITICAL, "no")
     finally:
         lab.exec("n1", "pcs", "resource", "delete", "moving")
+        lab.exec("n1", "rm", "-r", data)

@@ -4,7 +4,6 @@
 test_drbd_upgrade.py has the disk of 0.3.0. Version 0.1.0 had no replicated data.
 """
 
-import subprocess
 from concurrent.futures import ThreadPoolExecutor
 from threading import Event
 
@@ -17,7 +16,7 @@ from harness.replicated_postgresql import writing
 from harness.setup import Drawn, formed
 from harness.verbs import REFUSED, Verbs, agreed
 from lab.machines import set_up
-from lab.state import REPOSITORY, until
+from lab.state import until
 from lab.topology import SCENARIOS
 
 pytestmark = [pytest.mark.long, pytest.mark.machines]
@@ -66,37 +65,35 @@ class Writer:
         return acknowledged - set(map(int, self.ask("SELECT n FROM t").stdout.split()))
 
 
-def without_disk_agent(directory):
-    """Build the package as a later release would, which has dropped ocf:ocf-aws:drbd."""
-    root, package = directory / "root", directory / "later.deb"
-    subprocess.run(["dpkg-deb", "--raw-extract", set_up.built_package(), root], check=True)
-    (root / "usr/lib/ocf/resource.d/ocf-aws/drbd").unlink()
-    write = [REPOSITORY / "agents/ocf-aws/upgrade/write-preinst", "dpkg", root]
-    (root / "DEBIAN/preinst").write_bytes(subprocess.check_output(write))
-    subprocess.run(["dpkg-deb", "-Znone", "--build", root, package], check=True)
-    return package
-
-
-def assert_refused(operator, package):
+def assert_refused(operator):
     before = operator.run("n1", "ocf-aws", "--version")
-    machines.copy(operator.lab, package, "n1", upgrading.PACKAGE)
+    machines.copy(operator.lab, set_up.built_package(), "n1", upgrading.PACKAGE)
     done = operator.attempt("n1", "dpkg", "--install", upgrading.PACKAGE)
     assert done.returncode != 0
-    assert "ocf-aws/drbd, which store-drbd still uses" in done.stdout
+    assert "ocf-aws/postgresql-query, which store-postgres still uses" in done.stdout
+    assert "this package and ocf-aws-postgresql" in done.stdout
     assert operator.run("n1", "ocf-aws", "--version") == before
     assert operator.run("n1", "dpkg", "--audit") == ""
 
 
 def upgrade(operator):
-    lab = operator.lab
+    lab, (begin, end) = operator.lab, STEPS
+    run(lab, begin)
     upgrading.install(lab, set_up.built_package(), "n2")
     assert "n1 has not reported" in operator.verb("n2", "upgrade", "--yes", code=REFUSED)
+    machines.copy(lab, set_up.built_package(), "n1", upgrading.PACKAGE)
+    operator.run("n1", "dpkg", "--install", upgrading.PACKAGE)
+    assert "ocf-aws-postgresql: n1." in operator.verb("n2", "upgrade", "--yes", code=REFUSED)
     upgrading.install(lab, set_up.built_package(), "n1")
     assert status.ask(lab, "n1").finding("upgrade-needed")["command"] == "ocf-aws upgrade"
     (block,) = commands("docs/operate/upgrade.md", "From 0.4.0")
     for line in block.strip().splitlines():
-        assert "db-volume: use ocf:ocf-aws:Filesystem" in operator.run("n1", *agreed(line).split())
+        said = operator.run("n1", *agreed(line).split())
+        assert "store-postgres: use ocf:aws:postgresql" in said
+        assert "db-volume: use ocf:ocf-aws:Filesystem" in said
+    run(lab, end)
     assert status.ask(lab, "n2").finding("upgrade-needed") is None
+    assert "with one command" in operator.attempt("n2", "dpkg", "-r", "ocf-aws-postgresql").stdout
 
 
 def wait_for_standbys(operator):
@@ -155,10 +152,10 @@ def fail_over(operator, writers):
     assert {each["active"] for each in status.ask(operator.lab, heir).services.values()} == {heir}
 
 
-def test_cluster_of_0_4_0_is_upgraded_under_writers_and_fails_over(operator, writers, tmp_path):
+def test_cluster_of_0_4_0_is_upgraded_under_writers_and_fails_over(operator, writers):
     assert [writer.lost() for writer in writers] == [set(), set()]
     with upgrading.undisturbed(operator.lab):
-        assert_refused(operator, without_disk_agent(tmp_path))
+        assert_refused(operator)
         upgrade(operator)
     assert [writer.lost() for writer in writers] == [set(), set()]
     fail_over(operator, writers)

@@ -158,6 +158,26 @@ def test_database_of_paf_counts_although_its_agent_stays(node, bindir, order, is
     assert (node.root / AGENT).exists() == ("ocf-aws-postgresql on all nodes" in said)
 
 
+@pytest.mark.parametrize(
+    ("agent", "is_named"), [("pgsql", True), ("pgsqlms", True), ("Dummy", False)]
+)
+def test_package_of_the_agent_for_postgresql_is_named_for_a_database(node, agent, is_named):
+    node.save(cib(other(f"/{HOOK}", agent=agent)))
+    assert ("this package and ocf-aws-postgresql on all" in node.install("2").stderr) == is_named
+
+
+@pytest.mark.parametrize(
+    ("argument", "is_refused"), [("remove", True), ("0", True), ("upgrade", False), ("1", False)]
+)
+def test_agent_for_postgresql_is_not_removed_from_a_cluster(tmp_path, argument, is_refused):
+    """dpkg gives a word, and rpm a number. CIB_file stands for a running cluster."""
+    database = '<primitive id="r" class="ocf" provider="aws" type="postgresql"/>'
+    write(tmp_path / "cib", cib(database, maintenance="true"))
+    script = REPOSITORY / "debian/ocf-aws-postgresql.prerm"
+    done = run(script, argument, CIB_file=tmp_path / "cib")
+    assert (done.returncode != 0, "with one command" in done.stderr) == (is_refused, is_refused)
+
+
 def test_node_without_a_cluster_is_upgraded(node):
     assert not node.is_refused(None)
 

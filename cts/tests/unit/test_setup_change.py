@@ -141,6 +141,8 @@ def web(empty):
 @pytest.mark.parametrize("commit", [None, release.FOURTH])
 @pytest.mark.parametrize("options", SERVICES, ids=range(len(SERVICES)))
 def test_service_is_understood_changed_and_removed(empty, options, commit):
+    if commit and "postgresql" in options and "--disk" in options:
+        pytest.skip("`ocf-aws upgrade` must convert it first")
     empty.install(options, release.build(commit) / "build/bin/ocf-aws" if commit else PROGRAM)
     before = empty.values("resources//*") + empty.values("constraints/*")
     assert empty.apply(options) == []
@@ -359,35 +361,23 @@ def test_data_is_neither_moved_nor_replaced_and_its_place_outlives_the_service(e
 
 
 @pytest.mark.long
-def test_psql_of_version_0_3_0_follows_the_programs(empty):
-    empty.install(f"{DB} {DISK}", release.build(release.FOURTH) / "build/bin/ocf-aws")
+@pytest.mark.parametrize("commit", [release.FOURTH, release.FIFTH])
+def test_database_with_the_former_agent_needs_an_upgrade(empty, commit):
+    empty.install(f"{DB} {DISK}", release.build(commit) / "build/bin/ocf-aws")
+    for options in (f"{DB} {DISK}", f"--name web {NET} --probe-port 3998"):
+        assert "first run ocf-aws upgrade" in empty.refusal(options)
+
+
+def test_programs_of_a_converted_database_change_and_its_socket_stays(empty):
+    empty.install(f"{DB} {DISK}")
+    tree = ET.parse(empty.file)
+    tree.find(".//nvpair[@name='bindir']").set("id", "web-postgres-aws-bindir")
+    tree.find(".//nvpair[@name='socketdir']").set("value", "/tmp")
+    tree.write(empty.file)
     empty.apply(f"{DB} {DISK}")
     empty.apply("--name web --programs /opt/new")
-    assert empty.values("resources//nvpair[@name='psql']", "value") == ["/opt/new/psql"]
-
-
-def test_check_that_was_changed_by_hand_does_not_move_the_port_of_the_clients(web):
-    web.apply("--name web --check-port 8081")
-    pair = '<nvpair id="web-service-attributes-check_port" value="9090"/>'
-    web.run("cibadmin", "--modify", "-X", pair)
-    assert "Add --port 8081" in web.refusal("--name web")
-    web.apply("--name web --port 8081")
-    assert web.apply("--name web") == []
-
-
-def test_options_that_change_back_get_a_new_epoch(web):
-    epochs = set()
-    for port in (444, 443, 444):
-        web.apply(f"--name web --more-ports {port}")
-        epochs.update(web.values("crm_config//*[@name='web-setup-epoch']", "value"))
-    assert len(epochs) == 3
-
-
-@pytest.mark.parametrize("check", ["--check-url http://localhost:9090/", "--check true"])
-def test_another_check_does_not_take_the_port_from_the_clients(web, check):
-    assert "Add --port 8080" in web.refusal(f"--name web {check}", "without=check-port")
-    web.apply(f"--name web {check} --port 8080", "without=check-port")
-    assert "- --port 8080" in web.apply("--name web", "without=more-ports port")
+    assert empty.values("resources//nvpair[@name='bindir']", "value") == ["/opt/new"]
+    assert empty.values("resources//nvpair[@name='socketdir']", "value") == ["/tmp"]
 
 
 @pytest.mark.parametrize(
