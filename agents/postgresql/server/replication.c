@@ -83,7 +83,7 @@ replica_ask(const struct replica *r, const char *address, const struct control *
         SMALL_FILE_MAX, SMALL_FILE_MAX, mark.hex[0] == '\0' ? "none" : mark.segment.text,
         mark.offset, strlen(mark.hex) / 2);
     if (sql_query(&limited, buf_str(&conninfo), buf_str(&query), &rows, e) < 0) {
-        return err_prefix(e, "%s: ", address);
+        return err_prefix(e, "%s", address);
     }
     *ret =
         (struct source_view){.end.timeline = (uint32_t)hex_value(rows_get(rows, 0, TIMELINE), 8)};

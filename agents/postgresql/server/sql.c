@@ -10,7 +10,7 @@
 
 /* The owner of a database can change these settings. A standby refuses the level serializable. */
 #define OPTIONS                                                                                    \
-    "-c search_path=pg_catalog,pg_temp -c statement_timeout=0 -c log_statement=none "              \
+    "-c search_path=pg_catalog,pg_temp -c statement_timeout=0 "                                    \
     "-c default_transaction_isolation=read\\ committed"
 
 /* Another node that is off or frozen gets this long to accept a connection. */
@@ -62,6 +62,16 @@ await(const PGconn *c, struct deadline d, short events, struct err *e)
     return rc < 0 ? err_set(e, (enum err_code)(-rc), "PostgreSQL does not answer") : 0;
 }
 
+/* Further lines are hints, and the same failure without TLS. */
+static int
+fail(const PGconn *c, enum err_code code, struct err *e)
+{
+    const char *text = PQerrorMessage(c);
+
+    (void)err_set(e, code, "%.*s", (int)strcspn(text, "\n"), text);
+    return err_advise(e, "see the log of PostgreSQL");
+}
+
 static void
 ignore_notice(void *, const char *)
 {
@@ -105,7 +115,7 @@ log_in(const struct server *s, const char *remote, const struct way *way, PGconn
         TRY(await(c, d, next == PGRES_POLLING_READING ? POLLIN : POLLOUT, e));
         next = PQconnectPoll(c);
     }
-    return PQstatus(c) == CONNECTION_OK ? 0 : err_set(e, ERR_CONNECT, "%s", PQerrorMessage(c));
+    return PQstatus(c) == CONNECTION_OK ? 0 : fail(c, ERR_CONNECT, e);
 }
 
 static int
@@ -123,7 +133,7 @@ ask(PGconn *c, const char *query, struct deadline d, struct rows **ret, struct e
     if (PQresultStatus(result) == PGRES_TUPLES_OK || PQresultStatus(result) == PGRES_COMMAND_OK) {
         return 0;
     }
-    return err_set(e, ERR_REJECTED, "%s", PQerrorMessage(c));
+    return fail(c, ERR_REJECTED, e);
 }
 
 int
