@@ -98,11 +98,18 @@ streams() {
     return 1
 }
 
+# The agent of three nodes rewinds in the background. A stop would end that, and leave the data unusable.
+is_being_rewound() {
+    ! has_got ban && [ -e "$rewinding" ] && grep -qsx pg_rewind /proc/[0-9]*/comm
+}
+
 # Sets $source to the address of the active database, or to nothing and $silence to the reason.
 examine_standby() {
     run_alone
-    hold_data --nonblock || unchanged "The database of this node is being repaired. See: ocf-aws status" \
-        --ja "このノードのデータベースは修復中です。ocf-aws status を確認してください"
+    if ! hold_data --nonblock || is_being_rewound; then
+        unchanged "The database of this node is being repaired. See: ocf-aws status" \
+            --ja "このノードのデータベースは修復中です。ocf-aws status を確認してください"
+    fi
     source=''
     if { is_running && [ ! -e "$data/standby.signal" ]; } || { [ "$in_cluster" = yes ] && [ "$(active_node)" = "$name" ]; }; then
         unchanged "$name has the active database. Run this on a standby." \
