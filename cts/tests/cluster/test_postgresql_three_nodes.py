@@ -16,6 +16,7 @@ from harness.lab_names import lab_name
 from harness.postgresql_alone import Node
 from harness.postgresql_two_nodes import switch_over
 from harness.replicated_postgresql import (
+    CLONE,
     SETTLE_S,
     active_node,
     sql,
@@ -280,14 +281,32 @@ def test_long_recovery_ends(lab, writer, nodes):
     sql(lab, wait_healthy(lab), "DROP TABLE big")
 
 
+def write_segments(active, count):
+    step = "SELECT pg_logical_emit_message(true, '', ''); SELECT pg_switch_wal();"
+    active.sh(f'yes "{step}" | head -n {count} | pg psql -h /tmp -qv ON_ERROR_STOP=1')
+
+
+def test_standby_that_is_far_behind_cannot_take_over(lab, nodes):
+    active, standby, _third = nodes
+
+    def is_unfit():
+        standbys = status.ask(lab, active.name).services[CLONE]["standbys"]
+        return {each["node"]: each["takeover"] for each in standbys}[standby.name] == "no"
+
+    with appended([standby], "recovery_min_apply_delay = 1h"):
+        standby.sql("SELECT pg_reload_conf()")
+        write_segments(active, 20)
+        until(is_unfit, 30, "the status to refuse the standby", 1)
+    standby.sql("SELECT pg_reload_conf()")
+
+
 def test_standby_catches_up_after_more_than_a_gigabyte(lab, nodes):
     """This is the last test, because each rewind would copy these segments."""
     active, standby, _third = nodes
     if int(active.sh(f"df -B 1G --output=avail {DATA} | tail -n 1")) < 20:
         pytest.skip("the volume is too small")
     standby.sh("ocf-aws drain")
-    step = "SELECT pg_logical_emit_message(true, '', ''); SELECT pg_switch_wal();"
-    active.sh(f'yes "{step}" | head -n 75 | pg psql -h /tmp -qv ON_ERROR_STOP=1')
+    write_segments(active, 75)
     active.sql("CHECKPOINT")
     standby.sh("ocf-aws undrain")
     status.wait_for(lab, active.name, None)
