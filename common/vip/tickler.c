@@ -11,6 +11,7 @@
 #include "vip/tickle.h"
 
 #include <stdio.h>
+#include <sys/param.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 
@@ -25,6 +26,9 @@ constexpr int ROUND_MS = 600;
 constexpr int ROUNDS = 100;
 /* The limit for an address that another resource is yet to add. */
 constexpr uint64_t LIFE_MS = HOUR_MS / 2;
+/* Clients wait from the moment that it is added, so the looks for it grow rarer only slowly. */
+constexpr uint64_t WATCH_MS = 10;
+constexpr int WATCH_DIVISOR = 200;
 
 /* A pause after each batch leaves room for other packets. */
 constexpr int BATCH = 100;
@@ -184,19 +188,28 @@ run_round(const struct tickler *t, struct source *s, struct err *e)
 static int
 run_rounds(struct tickler *t, struct err *e)
 {
+    const uint64_t began_ms = deadline_now_ms(t->ctx.deadline);
     bool is_pending = false;
-    struct deadline round;
+    uint64_t pause_ms = 0;
 
     do {
-        round = deadline_cap(t->ctx.deadline, ROUND_MS);
+        const struct deadline round = deadline_cap(t->ctx.deadline, ROUND_MS);
+        bool has_sent = false;
+
         is_pending = false;
         for (struct source *s = t->sources; s < t->sources + t->of.local.n; s++) {
             if (has_work(s)) {
                 TRY(run_round(t, s, e));
             }
             is_pending = is_pending || has_work(s);
+            has_sent = has_sent || (has_work(s) && s->round > 0);
         }
-    } while (is_pending && pause_for(t, deadline_left_ms(round) + PAUSE_MS));
+        pause_ms = deadline_left_ms(round) + PAUSE_MS;
+        if (!has_sent) {
+            pause_ms =
+                MIN(pause_ms, WATCH_MS + (deadline_now_ms(round) - began_ms) / WATCH_DIVISOR);
+        }
+    } while (is_pending && pause_for(t, pause_ms));
     return 0;
 }
 
