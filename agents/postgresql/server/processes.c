@@ -210,18 +210,18 @@ processes_work(const struct processes *p, uint64_t now_ms)
     uint64_t work = 0;
 
     for (const struct process *each = p->items; each < p->items + p->n; each++) {
-        if (each->kind != PROCESS_STARTUP && each->kind != PROCESS_WRITER &&
-            each->kind != PROCESS_OWN_SENDER) {
-            continue;
-        }
-        const char *io = PROC(each->pid, "io");
         const char *stat = strrchr(PROC(each->pid, "stat"), ')');
 
-        /* rchar and wchar; the state; utime and stime. */
-        work += field(io, 1) + field(io, 3);
-        if (stat != nullptr) {
-            work += text_begins_with(stat, ") D") ? now_ms : 0;
-            work += (field(stat, 12) + field(stat, 13)) / WORK_TICKS;
+        if (stat == nullptr) {
+            continue;
+        }
+        work += text_begins_with(stat, ") D") ? now_ms : 0;
+        if (each->kind == PROCESS_STARTUP || each->kind == PROCESS_WRITER ||
+            each->kind == PROCESS_OWN_SENDER) {
+            const char *io = PROC(each->pid, "io");
+
+            /* rchar and wchar; utime and stime. */
+            work += field(io, 1) + field(io, 3) + (field(stat, 12) + field(stat, 13)) / WORK_TICKS;
         }
     }
     return work;

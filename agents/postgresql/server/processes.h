@@ -65,7 +65,7 @@ const struct process *processes_first(const struct processes *p, enum process_ki
  * \brief Return a number that changes while a recovery or a shutdown makes progress
  *
  * It counts the I/O and the processor time of the processes that do this work, and changes with the
- * time while one of them waits for a disk. Clients that knock at the door do not change it.
+ * time while any process waits for a disk. Clients that knock at the door do not change it.
  */
 uint64_t processes_work(const struct processes *p, uint64_t now_ms);
 

@@ -189,8 +189,9 @@ replica_detach(const struct replica *r, struct err *e)
     TRY(processes_find(s, &all, e));
     const struct process *receiver = processes_first(&all, PROCESS_RECEIVER);
 
+    /* SIGCONT wakes one that a debugger or a signal has stopped. */
     for (int number = SIGTERM; receiver != nullptr && kill(receiver->pid, number) == 0;
-         number = 0) {
+         number = SIGCONT) {
         if (deadline_sleep(s->deadline, 1) < 0) {
             return err_set(e, ERR_TIMEOUT, "the WAL receiver %d does not end", receiver->pid);
         }
