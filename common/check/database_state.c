@@ -19,74 +19,67 @@ constexpr uint64_t FULL_BYTES = UINT64_C(1) << 20;
 static const char access_query[] = "SELECT 'able' WHERE current_setting('is_superuser')::bool "
                                    "AND current_setting('server_version_num')::int >= 110000 ";
 
-/* Files and defaults keep a value as it was typed. */
-#define IS_UNSAFE(value) value " !~* '^(on|true|yes|1|remote_apply)$' "
-#define RISK_OF(value)                                                                             \
-    "CASE WHEN " value " ~* '^(off|false|no|0)$' THEN 'unsafe' ELSE 'unsafe-if-replicated' END"
-
-/* The first column says what a row is about. */
+/* The first column says what a row is about. A tab in the second one begins a further column. */
 static const char state_query[] =
+    /* The settings that guard commits: first those of the server. */
+    "WITH guard(name, value, is_default) AS ("
+    "SELECT name, setting, false FROM pg_settings WHERE name ~ '^(" DATABASE_GUARDS ")$' "
+    "AND source IN ('configuration file', 'command line') "
+    /* A default for the role of this connection hides the value of the files. */
+    "UNION ALL SELECT s.name, f.setting, false FROM pg_file_settings f, pg_settings s "
+    "WHERE s.name = 'synchronous_commit' AND lower(f.name) = s.name AND applied "
+    "AND source ~ 'global|database|user' "
+    /* Roles and databases have defaults. A function's SET clause ends before the commit. */
+    "UNION ALL SELECT regexp_replace(concat_ws(' IN ', "
+    "CASE WHEN setrole <> 0 THEN 'ROLE ' || quote_ident(rolname) "
+    "WHEN setdatabase = 0 THEN 'ROLE ALL' END, "
+    "'DATABASE ' || quote_ident(datname)), '[[:cntrl:]]', '?', 'g'), value, true "
+    "FROM pg_db_role_setting LEFT JOIN pg_roles r ON r.oid = setrole "
+    "LEFT JOIN pg_database d ON d.oid = setdatabase, "
+    "unnest(setconfig) entry, substring(entry, '^synchronous_commit=(.*)') value "
+    "WHERE NOT pg_is_in_recovery() AND rolcanlogin IS NOT FALSE) "
+
     "SELECT 'role', CASE WHEN pg_is_in_recovery() THEN 'standby' ELSE 'active' END "
+
     "UNION ALL SELECT 'full', '' WHERE NOT pg_is_in_recovery() "
     "AND (SELECT count(*) FROM pg_stat_activity "
     "WHERE backend_type = 'client backend' AND pid <> pg_backend_pid()) "
     ">= current_setting('max_connections')::int "
     "- current_setting('superuser_reserved_connections')::int "
     "- coalesce(current_setting('reserved_connections', true)::int, 0) "
+
     "UNION ALL SELECT 'read-only', '' FROM pg_settings WHERE NOT pg_is_in_recovery() "
     "AND name = 'default_transaction_read_only' AND setting = 'on' "
     "AND source IN ('configuration file', 'command line', 'global') "
-    "UNION ALL SELECT " RISK_OF(
-        "setting") ", name "
-                   "FROM pg_settings WHERE name ~ '^(" DATABASE_GUARDS ")$' "
-                   "AND " IS_UNSAFE(
-                       "setting") "AND source IN ('configuration file', 'command line') "
-                                  /* A default for the role of this session hides the value of the
-                                     files. */
-                                  "UNION ALL SELECT " RISK_OF(
-                                      "f.setting") ", s.name FROM pg_file_settings f, pg_settings "
-                                                   "s "
-                                                   "WHERE s.name = 'synchronous_commit' AND "
-                                                   "lower(f.name) = s.name AND applied "
-                                                   "AND source ~ 'global|database|user' "
-                                                   "AND " IS_UNSAFE("f.setting")
-    /* A function's SET clause ends before the commit, so it does no harm. */
-    "UNION ALL (SELECT " RISK_OF(
-        "value") ", regexp_replace(concat_ws(' IN ', "
-                 "CASE WHEN setrole <> 0 THEN 'ROLE ' || quote_ident(rolname) "
-                 "WHEN setdatabase = 0 THEN 'ROLE ALL' END, 'DATABASE ' || quote_ident(datname)), "
-                 "'[[:cntrl:]]', '?', 'g') || chr(9) || value "
-                 "FROM pg_db_role_setting LEFT JOIN pg_roles r ON r.oid = setrole "
-                 "LEFT JOIN pg_database d ON d.oid = setdatabase, unnest(setconfig) entry, "
-                 "substring(entry, '^synchronous_commit=(.*)') value "
-                 "WHERE NOT pg_is_in_recovery() AND rolcanlogin IS NOT FALSE AND " IS_UNSAFE(
-                     "value") "ORDER BY 1, 2 LIMIT 10) "
-                              "UNION ALL SELECT 'directory', current_setting('data_directory') || "
-                              "below "
-                              "FROM unnest(ARRAY['', '/pg_wal']) below "
-                              "UNION ALL SELECT 'directory', path FROM pg_tablespace, "
-                              "pg_tablespace_location(oid) path "
-                              "WHERE path LIKE '/%' "
-                              "UNION ALL SELECT 'unarchived', '' FROM "
-                              "pg_ls_dir('pg_wal/archive_status') file "
-                              "WHERE NOT pg_is_in_recovery() AND current_setting('archive_mode') "
-                              "<> 'off' "
-                              "AND file LIKE '%.ready' "
-                              "HAVING min((pg_stat_file('pg_wal/archive_status/' || file, "
-                              "true)).modification) "
-                              "< now() - interval '2min' "
-                              "UNION ALL SELECT 'replayer', pid::text FROM pg_stat_activity WHERE "
-                              "backend_type = 'startup' "
-                              "UNION ALL SELECT CASE WHEN pg_is_wal_replay_paused() THEN 'paused' "
-                              "WHEN current_setting('recovery_min_apply_delay', true) <> '0' THEN "
-                              "'delayed' "
-                              "WHEN received IS NULL OR pg_last_wal_replay_lsn() >= received THEN "
-                              "'' "
-                              /* A busy standby is always a little behind. */
-                              "WHEN pg_sleep(0.2)::text = '' AND pg_last_wal_replay_lsn() < "
-                              "received THEN 'behind' END, "
-                              "pg_last_wal_replay_lsn()::text "
-                              "FROM pg_last_wal_receive_lsn() received WHERE pg_is_in_recovery() ";
+
+    /* Files and defaults keep a value as it was typed. */
+    "UNION ALL (SELECT "
+    "CASE WHEN value ~* '^(off|false|no|0)$' THEN 'unsafe' ELSE 'unsafe-if-replicated' END, "
+    "concat_ws(chr(9), name, CASE WHEN is_default THEN value END) "
+    "FROM guard WHERE value !~* '^(on|true|yes|1|remote_apply)$' "
+    "ORDER BY is_default, 1, 2 LIMIT 13) "
+
+    "UNION ALL SELECT 'directory', current_setting('data_directory') || below "
+    "FROM unnest(ARRAY['', '/pg_wal']) below "
+
+    "UNION ALL SELECT 'directory', path "
+    "FROM pg_tablespace, pg_tablespace_location(oid) path WHERE path LIKE '/%' "
+
+    "UNION ALL SELECT 'unarchived', '' FROM pg_ls_dir('pg_wal/archive_status') file "
+    "WHERE NOT pg_is_in_recovery() AND current_setting('archive_mode') <> 'off' "
+    "AND file LIKE '%.ready' "
+    "HAVING min((pg_stat_file('pg_wal/archive_status/' || file, true)).modification) "
+    "< now() - interval '2min' "
+
+    "UNION ALL SELECT 'replayer', pid::text FROM pg_stat_activity WHERE backend_type = 'startup' "
+
+    "UNION ALL SELECT CASE WHEN pg_is_wal_replay_paused() THEN 'paused' "
+    "WHEN current_setting('recovery_min_apply_delay', true) <> '0' THEN 'delayed' "
+    "WHEN received IS NULL OR pg_last_wal_replay_lsn() >= received THEN '' "
+    /* A busy standby is always a little behind. */
+    "WHEN pg_sleep(0.2)::text = '' AND pg_last_wal_replay_lsn() < received THEN 'behind' END, "
+    "pg_last_wal_replay_lsn()::text "
+    "FROM pg_last_wal_receive_lsn() received WHERE pg_is_in_recovery() ";
 
 static void
 check_room(const struct database *db, const char *directory, bool is_standby, struct findings *ret)
