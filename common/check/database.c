@@ -260,9 +260,25 @@ is_resting(const struct cib *c, const struct xml_node *resource)
     return known_postgresql_agent(c, resource) == POSTGRESQL_NATIVE && !may_run_here(c, resource);
 }
 
+/*
+ * Only a planned move needs the list, and it asks for a new check. A mere repetition keeps the
+ * list, because the command may still be waiting for the other nodes.
+ */
+static void
+check_losses(const struct database *db, const struct report_part *before, struct findings *ret)
+{
+    const struct finding *role = database_fact(ret, "database-role", nullptr);
+
+    if (!before->is_due) {
+        database_losses_keep(&before->findings, ret);
+    } else if (role != nullptr && strcmp(finding_get(role, "value"), "active") == 0) {
+        database_losses_list(db, ret);
+    }
+}
+
 void
 database_check(const struct cib *c, const struct xml_node *resource, const char *node,
-               const struct findings *before, struct deadline d, struct findings *ret)
+               const struct report_part *before, struct deadline d, struct findings *ret)
 {
     const struct database db = {.cib = c, .resource = resource, .node = node, .deadline = d};
 
@@ -279,7 +295,10 @@ database_check(const struct cib *c, const struct xml_node *resource, const char 
     } else if (!may_run_here(c, resource)) {
         return;
     }
-    if (database_state_check(&db, before, ret)) {
+    if (database_state_check(&db, &before->findings, ret)) {
         database_facts_list(&db, ret);
+    }
+    if (resource_is_promotable(resource)) {
+        check_losses(&db, before, ret);
     }
 }

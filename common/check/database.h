@@ -14,9 +14,11 @@
  *   database-replay   position      where replay stands    seen: since when
  *   database-times    changed       the last edit or load  edited: of the access rules; loaded
  *   database-address  an address of the node
- *   database-setting  the setting   "" for the default     next: in the files, if it needs a
- * restart database-rule     FILE:LINE     a hash of the rule     type, method; host: if it is for
- * one
+ *   database-setting  the setting   "" for the default     next: the value after a restart
+ *   database-rule     FILE:LINE     a hash of the rule     type, method; host: if it is for one
+ *   database-loss     tables        some unlogged tables   in: their database; count: of all
+ *   database-loss     slot          a logical slot
+ *   database-loss     end                                  error: why the list is incomplete
  */
 
 #define DATABASE_PROGRAM "/usr/libexec/ocf-aws/postgresql"
@@ -42,6 +44,11 @@ struct database {
 int database_query(const struct cib *c, const struct xml_node *r, const char *query,
                    struct deadline d, struct buf *ret, struct err *e) OCF_MUST_CHECK;
 
+/*! \brief The same in the database \p name, instead of the one that the agent uses. */
+int database_query_in(const struct cib *c, const struct xml_node *r, const char *name,
+                      const char *query, struct deadline d, struct buf *ret,
+                      struct err *e) OCF_MUST_CHECK;
+
 /*! \brief Cut the next row from such an answer. Missing columns are "". False at the end. */
 bool database_next_row(char **rest, const char *ret[DATABASE_COLUMNS]);
 
@@ -54,6 +61,12 @@ void database_timelines_check(const struct database *db, struct findings *ret);
 
 /*! \brief Report errors in the configuration files, and list settings and access rules. */
 void database_facts_list(const struct database *db, struct findings *ret);
+
+/*! \brief List the unlogged tables that have data, and the logical slots. */
+void database_losses_list(const struct database *db, struct findings *ret);
+
+/*! \brief Copy that list from an earlier result. */
+void database_losses_keep(const struct findings *before, struct findings *ret);
 
 /*! \brief Return the first fact of a kind, with this name unless it is NULL; or NULL. */
 const struct finding *database_fact(const struct findings *facts, const char *kind,

@@ -11,6 +11,14 @@
 
 constexpr int PSQL_NO_CONNECTION = 2;
 
+struct request {
+    const struct cib *cib;
+    const struct xml_node *resource;
+    const char *database;
+    const char *query;
+    struct deadline deadline;
+};
+
 /*
  * Use the psql beside the server's programs. The parameter `psql` of the agent pgsql may name a
  * wrapper that takes each query for one of the agent, and changes the state of the replication.
@@ -46,9 +54,10 @@ database_host(const struct cib *c, const struct xml_node *r)
  * settings, which the owner of a database can change, nor a socket of another user.
  */
 static int
-run_psql(const struct cib *c, const struct xml_node *r, const char *connection, const char *query,
-         struct deadline d, struct buf *ret, struct err *e)
+run_psql(const struct request *q, const char *connection, struct buf *ret, struct err *e)
 {
+    const struct cib *c = q->cib;
+    const struct xml_node *r = q->resource;
     static const char options[] = "PGOPTIONS=-c search_path=pg_catalog,pg_temp"
                                   " -c statement_timeout=0"
                                   " -c default_transaction_isolation=read\\ committed";
@@ -66,14 +75,13 @@ run_psql(const struct cib *c, const struct xml_node *r, const char *connection, 
                                 "--host",    database_host(c, r),
                                 "--port",    resource_parameter(c, r, "pgport", "5432"),
                                 "--dbname",  connection,
-                                "--command", query,
+                                "--command", q->query,
                                 nullptr};
 
     (void)snprintf(peer, sizeof(peer), "PGREQUIREPEER=%s", user);
-    (void)snprintf(database, sizeof(database), "PGDATABASE=%s",
-                   resource_parameter(c, r, "pgdb", "template1"));
+    (void)snprintf(database, sizeof(database), "PGDATABASE=%s", q->database);
     find_psql(c, r, psql);
-    return program_run(argv, nullptr, d, ret, e);
+    return program_run(argv, nullptr, q->deadline, ret, e);
 }
 
 /*
@@ -81,17 +89,17 @@ run_psql(const struct cib *c, const struct xml_node *r, const char *connection, 
  * run SQL too, and counts towards max_wal_senders instead. No node can have the name that it shows.
  */
 int
-database_query(const struct cib *c, const struct xml_node *r, const char *query, struct deadline d,
-               struct buf *ret, struct err *e)
+database_query_in(const struct cib *c, const struct xml_node *r, const char *name,
+                  const char *query, struct deadline d, struct buf *ret, struct err *e)
 {
     static const char reserve[] = "replication=database application_name=ocf-aws@monitor";
-    const struct deadline limit = cib_deadline(deadline_cap(d, DATABASE_LIMIT_MS));
+    const struct request q = {c, r, name, query, cib_deadline(deadline_cap(d, DATABASE_LIMIT_MS))};
     OCF_BUF struct buf first = BUF_INIT(CIB_OUTPUT_MAX);
     OCF_BUF struct buf second = BUF_INIT(CIB_OUTPUT_MAX);
     const struct buf *answer = &first;
-    int rc = run_psql(c, r, "replication=false", query, limit, &first, e);
+    int rc = run_psql(&q, "replication=false", &first, e);
 
-    if (rc == PSQL_NO_CONNECTION && run_psql(c, r, reserve, query, limit, &second, e) == 0) {
+    if (rc == PSQL_NO_CONNECTION && run_psql(&q, reserve, &second, e) == 0) {
         answer = &second;
         rc = 0;
     }
@@ -100,6 +108,13 @@ database_query(const struct cib *c, const struct xml_node *r, const char *query,
     }
     (void)buf_adds(ret, buf_str(answer));
     return rc;
+}
+
+int
+database_query(const struct cib *c, const struct xml_node *r, const char *query, struct deadline d,
+               struct buf *ret, struct err *e)
+{
+    return database_query_in(c, r, resource_parameter(c, r, "pgdb", "template1"), query, d, ret, e);
 }
 
 bool

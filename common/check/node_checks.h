@@ -68,7 +68,7 @@ void database_socket_check(const struct cib *c, const struct xml_node *resource,
  * \param[in] before  the result of the previous call
  */
 void database_check(const struct cib *c, const struct xml_node *resource, const char *node,
-                    const struct findings *before, struct deadline d, struct findings *ret);
+                    const struct report_part *before, struct deadline d, struct findings *ret);
 
 /*!
  * \brief List the failures on this node that the CIB shows or \p before has, while they matter

@@ -218,8 +218,7 @@ check(struct run *run, const struct report_part *p, bool is_repaired, struct fin
         node_check(n->cib, n->deadline, ret);
         break;
     case PART_DATABASE:
-        database_check(n->cib, resource_find(n->cib, p->resource), n->node, &p->findings,
-                       n->deadline, ret);
+        database_check(n->cib, resource_find(n->cib, p->resource), n->node, p, n->deadline, ret);
         break;
     case PART_RESOURCE:
         validation_run(n->cib, resource_find(n->cib, p->resource), n->node, n->deadline, ret);

@@ -220,20 +220,34 @@ require_dispensable(struct operation *op, const char *node)
 
 /* --- drain --- */
 
-/* Each service has its target before the first one moves. */
+static enum status
+choose_moves(struct operation *op, const char *node, struct move **ret, size_t *ret_n)
+{
+    const struct services *all = &op->o.services;
+
+    *ret = pool_keep(calloc(all->n + 1, sizeof(**ret)));
+    *ret_n = 0;
+    for (const struct service *s = all->items; s < all->items + all->n; s++) {
+        if (s->state == SERVICE_RUNNING && strcmp(s->active, node) == 0) {
+            STEP(move_choose(op, s, nullptr, false, &(*ret)[(*ret_n)++]));
+        }
+    }
+    return require_dispensable(op, node);
+}
+
+/* Each service has its target, and each loss is accepted, before the first service moves. */
 static enum status
 move_services(struct operation *op, const char *node)
 {
-    struct move *moves = pool_keep(calloc(op->o.services.n + 1, sizeof(*moves)));
-    const struct service *s = nullptr;
+    struct consent consent = {};
+    struct move *moves = nullptr;
     size_t n = 0;
 
-    for (s = op->o.services.items; s < op->o.services.items + op->o.services.n; s++) {
-        if (s->state == SERVICE_RUNNING && strcmp(s->active, node) == 0) {
-            STEP(move_choose(op, s, nullptr, false, &moves[n++]));
-        }
-    }
-    STEP(require_dispensable(op, node));
+    do {
+        STEP(operation_check(op));
+        STEP(choose_moves(op, node, &moves, &n));
+        STEP(move_ask_consent(op, moves, n, &consent));
+    } while (consent.needs_new_check);
     for (size_t i = 0; i < n; i++) {
         STEP(move_run(op, &moves[i]));
         STEP(operation_look(op));
@@ -270,7 +284,6 @@ static enum status
 empty_node(struct operation *op, const char *node)
 {
     STEP(move_await_rest(op, nullptr));
-    STEP(operation_check(op));
     STEP(move_services(op, node));
     if (op->is_dry_run) {
         TELL(op, "would put %s in standby mode, and stop its cluster if the command runs there",
@@ -468,7 +481,7 @@ const struct command command_drain = {
     .argument = {"[NODE]", "[ノード]"},
     .summary = {"move all services off this node, and take it out for patching",
                 "サービスを他のノードへ移し、パッチ適用のためにノードを切り離す"},
-    .options = TAKES(DRY_RUN) | TAKES(FORCE) | TAKES(TIMEOUT),
+    .options = TAKES(DRY_RUN) | TAKES(FORCE) | TAKES(YES) | TAKES(TIMEOUT),
     .run = run_drain,
 };
 

@@ -53,6 +53,18 @@ enum status move_require_movable(struct operation *op, const struct service *s);
 enum status move_choose(struct operation *op, const struct service *s, const char *wanted,
                         bool must_stay, struct move *ret);
 
+/* --- move_losses.c --- */
+
+/* A zeroed struct is the state before the first question. */
+struct consent {
+    const char *agreed;   /* the losses that the operator has accepted */
+    bool needs_new_check; /* the answer may have taken long, so check, choose and call again */
+};
+
+/*! \brief After a check: name what some moves would lose, and give up unless that is accepted. */
+enum status move_ask_consent(struct operation *op, const struct move *moves, size_t n,
+                             struct consent *c);
+
 /* --- move.c --- */
 
 /*! \brief Move a service until it answers, or bring it back. The constraints stay after a success.

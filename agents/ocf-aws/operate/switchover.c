@@ -42,6 +42,7 @@ switch_over(struct operation *op)
     const char *to = op->call->option[OPTION_TO];
     const struct service *s = nullptr;
     const char *origin = nullptr;
+    struct consent consent = {};
     struct move m = {};
 
     STEP(operation_look(op));
@@ -61,12 +62,15 @@ switch_over(struct operation *op)
         return STATUS_OK;
     }
     STEP(move_require_movable(op, s));
-    STEP(operation_check(op));
-    STEP(operation_service(op, name, &s));
-    if (is_done(op, s, origin)) {
-        return STATUS_OK;
-    }
-    STEP(move_choose(op, s, to, true, &m));
+    do {
+        STEP(operation_check(op));
+        STEP(operation_service(op, name, &s));
+        if (is_done(op, s, origin)) {
+            return STATUS_OK;
+        }
+        STEP(move_choose(op, s, to, true, &m));
+        STEP(move_ask_consent(op, &m, 1, &consent));
+    } while (consent.needs_new_check);
     STEP(move_run(op, &m));
     return op->is_dry_run ? STATUS_OK : await_standby(op, &m);
 }
@@ -82,6 +86,6 @@ const struct command command_switchover = {
     .argument = {"SERVICE", "サービス"},
     .summary = {"check a standby, and move the service to it",
                 "待機系を確認してから、サービスを切り替える"},
-    .options = TAKES(TO) | TAKES(DRY_RUN) | TAKES(FORCE) | TAKES(TIMEOUT),
+    .options = TAKES(TO) | TAKES(DRY_RUN) | TAKES(FORCE) | TAKES(YES) | TAKES(TIMEOUT),
     .run = run,
 };
