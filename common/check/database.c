@@ -20,7 +20,10 @@
 #define PASSIVE  "/srv/postgresql-state/passive"
 #define SETTINGS "/etc/ocf-aws/postgresql.conf"
 
-/* Prints "standby", "flowing" or "waiting", then the streaming standbys. A comma follows each. */
+/*
+ * Prints "standby", "flowing" or "waiting", then the streaming standbys. A comma follows each. A
+ * standby is repeated as "NAME behind" if it has more to replay than a promotion has time for.
+ */
 #define QUERY                                                                                      \
     "SELECT CASE WHEN pg_is_in_recovery() THEN 'standby' "                                         \
     "WHEN current_setting('synchronous_standby_names') <> '' "                                     \
@@ -29,7 +32,10 @@
     "OR EXISTS (SELECT FROM pg_stat_activity "                                                     \
     "WHERE wait_event = 'SyncRep' AND query_start < now() - interval '10s') "                      \
     "THEN 'waiting' ELSE 'flowing' END || ',' || "                                                 \
-    "(SELECT coalesce(string_agg(application_name || ',', ''), '') "                               \
+    "(SELECT coalesce(string_agg(application_name || ',' || CASE WHEN pg_is_in_recovery() THEN "   \
+    "'' "                                                                                          \
+    "WHEN pg_current_wal_flush_lsn() - replay_lsn > pg_size_bytes('256MB') "                       \
+    "THEN application_name || ' behind,' ELSE '' END, ''), '') "                                   \
     "FROM pg_stat_replication WHERE state = 'streaming')"
 
 /* Prints "open," unless a rule rejects replicator elsewhere, and "plain," if it needs no TLS. */
@@ -204,6 +210,15 @@ check_configuration(const struct cib *c, const struct xml_node *resource, const 
     }
 }
 
+static bool
+lists_standby(const struct buf *answer, const char *node, const char *remark)
+{
+    char entry[MESSAGE_MAX];
+
+    (void)snprintf(entry, sizeof(entry), ",%s%s,", node, remark);
+    return strcasestr(buf_str(answer), entry) != nullptr;
+}
+
 static void
 check_replication(const struct cib *c, const struct xml_node *resource, const char *node,
                   struct deadline d, struct findings *ret)
@@ -232,12 +247,12 @@ check_replication(const struct cib *c, const struct xml_node *resource, const ch
         return;
     }
     for (const struct xml_node *n = xml_first(c->nodes); n != nullptr; n = xml_next(n)) {
-        char name[MESSAGE_MAX];
+        const char *standby = cib_attribute(n, "uname");
 
-        (void)snprintf(name, sizeof(name), ",%s,", cib_attribute(n, "uname"));
-        if (!cib_is(n, "uname", node) && strcasestr(buf_str(&answer), name) == nullptr) {
-            FINDING(ret, "standby-not-replicating", "resource", id, "node",
-                    cib_attribute(n, "uname"), "port", port);
+        if (lists_standby(&answer, standby, " behind")) {
+            FINDING(ret, "standby-far-behind", "resource", id, "node", standby);
+        } else if (strcmp(standby, node) != 0 && !lists_standby(&answer, standby, "")) {
+            FINDING(ret, "standby-not-replicating", "resource", id, "node", standby, "port", port);
         }
     }
 }

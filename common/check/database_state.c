@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Ask the PostgreSQL of this node what would keep it from serving, now or after a promotion. */
 #include "base/config_file.h"
+#include "base/parse.h"
 #include "check/database.h"
 #include "cluster/resources.h"
 
@@ -71,6 +72,17 @@ static const char state_query[] =
     "HAVING min((pg_stat_file('pg_wal/archive_status/' || file, true)).modification) "
     "< now() - interval '2min' "
 
+    /* A slot of PostgreSQL 17 that is synchronized from the active database has no consumer. */
+    "UNION ALL SELECT CASE WHEN pg_is_in_recovery() AND NOT active "
+    "AND NOT to_jsonb(s) @> '{\"synced\": true}' THEN 'unused-slot' ELSE 'slot' END, "
+    "concat_ws(chr(9), slot_name, CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() "
+    "ELSE pg_current_wal_lsn() END - restart_lsn, "
+    "greatest(pg_size_bytes(current_setting('max_wal_size')), "
+    "pg_size_bytes(current_setting('wal_keep_size', true))), "
+    "current_setting('data_directory') || '/pg_wal') "
+    "FROM pg_replication_slots s WHERE restart_lsn IS NOT NULL "
+    "AND NOT to_jsonb(s) @> '{\"wal_status\": \"lost\"}' "
+
     "UNION ALL SELECT 'replayer', pid::text FROM pg_stat_activity WHERE backend_type = 'startup' "
 
     "UNION ALL SELECT CASE WHEN pg_is_wal_replay_paused() THEN 'paused' "
@@ -81,24 +93,31 @@ static const char state_query[] =
     "pg_last_wal_replay_lsn()::text "
     "FROM pg_last_wal_receive_lsn() received WHERE pg_is_in_recovery() ";
 
-static void
-check_room(const struct database *db, const char *directory, bool is_standby, struct findings *ret)
+/* Return the free bytes in a directory, or UINT64_MAX after it has added a finding. */
+static uint64_t
+room_in(const struct database *db, const char *directory, struct findings *ret)
 {
-    const char *id = resource_id(db->resource);
     struct statvfs volume;
-    uint64_t bytes = 0;
 
     if (statvfs(directory, &volume) < 0) {
         struct err e = {};
 
         (void)err_set(&e, ERR_SYSTEM, "%s: %s", directory, strerror(errno));
-        FINDING(ret, "database-not-checked", "resource", id, "database", db->node, "error", e.text);
-        return;
+        FINDING(ret, "database-not-checked", "resource", resource_id(db->resource), "database",
+                db->node, "error", e.text);
+        return UINT64_MAX;
     }
     /* Some file systems do not count their inodes. */
-    if (volume.f_files == 0 || volume.f_favail > 0) {
-        bytes = (uint64_t)volume.f_bavail * volume.f_frsize;
-    }
+    return volume.f_files == 0 || volume.f_favail > 0 ? (uint64_t)volume.f_bavail * volume.f_frsize
+                                                      : 0;
+}
+
+static void
+check_room(const struct database *db, const char *directory, bool is_standby, struct findings *ret)
+{
+    const char *id = resource_id(db->resource);
+    uint64_t bytes = room_in(db, directory, ret);
+
     if (bytes >= LOW_BYTES) {
         return;
     }
@@ -109,6 +128,23 @@ check_room(const struct database *db, const char *directory, bool is_standby, st
         FINDING(ret, "database-volume-full", "resource", id, "directory", directory);
     } else {
         FINDING(ret, "database-volume-low", "resource", id, "directory", directory);
+    }
+}
+
+/*
+ * The row has the slot, the bytes that it holds, those that the server may keep anyway, and the
+ * directory. A volume may be smaller than the settings assume, so half of its room is a limit too.
+ */
+static void
+check_slot(const struct database *db, const char *const row[DATABASE_COLUMNS], struct findings *ret)
+{
+    uint64_t held = 0;
+    uint64_t usual = 0;
+
+    if (parse_number(row[2], &held) && parse_number(row[3], &usual) &&
+        (held > usual || held > room_in(db, row[4], ret))) {
+        FINDING(ret, "slot-holds-wal", "resource", resource_id(db->resource), "database", db->node,
+                "slot", row[1]);
     }
 }
 
@@ -182,6 +218,11 @@ report_rows(const struct database *db, char *rows, const struct findings *before
             FINDING(ret, "archive-behind", "resource", id);
         } else if (strcmp(row[0], "directory") == 0) {
             check_room(db, row[1], is_standby, ret);
+        } else if (strcmp(row[0], "slot") == 0) {
+            check_slot(db, row, ret);
+        } else if (strcmp(row[0], "unused-slot") == 0) {
+            FINDING(ret, "slot-left-on-standby", "resource", id, "database", db->node, "slot",
+                    row[1]);
         } else if (strcmp(row[0], "paused") == 0) {
             FINDING(ret, "standby-replay-paused", "resource", id, "node", db->node);
         } else if (strcmp(row[0], "replayer") == 0 && is_stopped(row[1])) {

@@ -38,6 +38,7 @@ is_under_way(const struct operation *op, const struct service *s, const struct s
     }
     return b->why == catalogue_find("standby-joining") ||
            b->why == catalogue_find("standby-connecting") ||
+           b->why == catalogue_find("standby-far-behind") ||
            b->why == catalogue_find("node-joining") ||
            b->why == catalogue_find("operation-running") ||
            (b->why == catalogue_find("standby-not-promotable") &&

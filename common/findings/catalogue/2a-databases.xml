@@ -212,6 +212,29 @@
     <remedy>find out why archive_command fails, hangs or is slow; see the log of PostgreSQL on the active node</remedy>
     <remedy-ja>稼働系の PostgreSQL のログを確認し、archive_command の失敗、ハング、遅延の原因を取り除く</remedy-ja>
   </finding>
+  <finding id="slot-holds-wal" scope="resource" severity="warning">
+    <cause>the replication slot {slot} keeps {resource} on {database} from removing WAL, so the volume fills</cause>
+    <cause-ja>レプリケーションスロット {slot} のために {database} の {resource} は WAL を削除できず、ボリュームの空きが減っています</cause-ja>
+    <remedy>let its consumer catch up; if nothing needs the slot, run SELECT pg_drop_replication_slot('{slot}') on {database}</remedy>
+    <remedy-ja>スロットの受信側を追い付かせる。不要なスロットであれば、{database} で SELECT pg_drop_replication_slot('{slot}') を実行する</remedy-ja>
+    <details>The slot holds more WAL than both max_wal_size and wal_keep_size, or than the volume has free. ocf-aws never limits or drops a slot.</details>
+    <details-ja>スロットが保持する WAL が、max_wal_size と wal_keep_size の両方、またはボリュームの空き容量を超えています。ocf-aws がスロットを制限したり削除したりすることはありません。</details-ja>
+    <page>operate/postgresql.md#replication-slots</page>
+  </finding>
+  <finding id="slot-left-on-standby" scope="resource" severity="warning">
+    <cause>the replication slot {slot} of {resource} has no consumer on the standby {database}, and will fill its volume with WAL</cause>
+    <cause-ja>待機系 {database} にある {resource} のレプリケーションスロット {slot} には受信側がなく、いずれ WAL でボリュームが満杯になります</cause-ja>
+    <remedy>if its consumer has moved to the active database, run SELECT pg_drop_replication_slot('{slot}') on {database}</remedy>
+    <remedy-ja>受信側が稼働系のデータベースに移っていれば、{database} で SELECT pg_drop_replication_slot('{slot}') を実行する</remedy-ja>
+    <page>operate/postgresql.md#replication-slots</page>
+  </finding>
+  <finding id="standby-far-behind" scope="resource" severity="warning" failover="impossible">
+    <cause>{resource} on {node} is more than 256 MiB of WAL behind the active database, too much for a timely promotion</cause>
+    <cause-ja>{node} の {resource} は稼働系より WAL が 256 MiB 以上遅れており、時間内に昇格できません</cause-ja>
+    <remedy>let it catch up; if it does not, pg_stat_replication on the active node shows whether it receives or replays too slowly</remedy>
+    <remedy-ja>追い付くのを待つ。追い付かない場合は、稼働系の pg_stat_replication で受信と適用のどちらが遅いかを確認する</remedy-ja>
+    <page>operate/postgresql.md#what-the-checks-compare</page>
+  </finding>
   <finding id="standby-replay-paused" scope="resource" severity="warning" failover="impossible">
     <cause>the replay of {resource} on {node} is paused, so its backlog grows</cause>
     <cause-ja>{node} の {resource} は WAL の適用が一時停止しており、未適用分が増え続けます</cause-ja>
