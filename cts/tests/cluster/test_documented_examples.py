@@ -15,7 +15,7 @@ from harness import clusters, owners, services, vpn
 from harness.agent_runner import Runner
 from harness.audit import OWN_ROUTES
 from harness.aws_daemon import allow
-from harness.clusters import BY_ELASTIC_IP, BY_NAME, BY_SECONDARY_IP, Access
+from harness.clusters import BY_ELASTIC_IP, BY_NAME, BY_ROUTE, BY_SECONDARY_IP, Access
 from harness.ec2 import ROLE, ROUTE, Ec2
 from harness.lab_names import lab_name
 from harness.manual import commands, instance, prepare_services, run
@@ -76,6 +76,7 @@ EXAMPLES = [
     Example("docs/reference/elastic-ip.md", "Example", BY_ELASTIC_IP, ["eip", "web"], **_SITE),
     Example("docs/reference/secondary-ip.md", "Example", BY_SECONDARY_IP, ["address", "postgres"]),
     Example("docs/reference/route53-record.md", "Example", BY_NAME, ["postgres", "record"]),
+    Example("docs/reference/postgresql.md", "Example", BY_ROUTE, ["vip", "postgres"]),
 ]
 
 

@@ -67,5 +67,9 @@ def test_package_is_built_and_installed_as_the_manual_says(tmp_path):
     _build, install = commands("docs/set-up/install.md", "Ubuntu 24.04 and Debian")
     # The other line of resource agents is for Ubuntu.
     install = install.replace("apt-get install resource-agents-base resource-agents-extra\n", "")
+    (for_postgresql,) = commands("docs/set-up/install.md", "PostgreSQL")
+    # The other line is for RPMs.
+    install += f"{for_postgresql.splitlines()[0]}\n"
     listed = in_new_debian(node, install + USE + "pcs resource list ocf:aws:")
+    assert "ocf:aws:postgresql - " in listed
     assert "ocf:aws:route-table-vip - " in listed
