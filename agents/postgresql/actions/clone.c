@@ -73,7 +73,8 @@ remember_own_promotion(struct node *n, struct comparison *c, bool keeps_timeline
 static int
 open_for_writing(struct node *n, const struct server_view *view, struct comparison *c)
 {
-    bool reopens = can_reopen(n, view, &c->data);
+    /* After --force, an absent node may have more of this timeline, or a later promotion. */
+    const bool reopens = can_reopen(n, view, &c->data) && c->memory.forced != n->self;
     /* A primary that only goes on with its timeline is still covered by its record. */
     const struct promotion record =
         reopens ? record_reviewed(n, &c->data, CLUSTER_ROLE_ACTIVE, c->reports, n->n)
@@ -192,15 +193,14 @@ clone_after_promotion(struct node *n, size_t active)
 
 /* --- monitors --- */
 
+/* The record of the active database never depends on those of other nodes. */
 static int
 announce(struct node *n)
 {
-    struct report reports[NODES_MAX];
     struct data_view data = {};
 
-    TRY(DO(n, read_reports, reports));
     TRY(DO(n, read_data, &data));
-    record_review(n, &data, CLUSTER_ROLE_ACTIVE, reports, n->n);
+    record_review(n, &data, CLUSTER_ROLE_ACTIVE, nullptr, 0);
     return DO(n, report, &(struct report){.is_active = true, .member.record = data.record});
 }
 
@@ -209,13 +209,17 @@ watch_active(struct node *n, const struct server_view *view)
 {
     struct comparison c = {};
     struct member members[NODES_MAX];
+    bool is_known_timeline = false;
 
     TRY(offer(n, SCORE_ACTIVE));
-    TRY(DO(n, read_notes).is_announced ? 0 : announce(n));
     TRY(DO(n, recall, &c.memory));
     for (size_t i = 0; i < n->n; i++) {
         c.reports[i].member.end = view->standbys[i];
+        is_known_timeline |= position_exists(view->standbys[i]) &&
+                             view->standbys[i].timeline == c.memory.latest.timeline;
     }
+    /* Somebody may have restarted it as a standby and promoted it since the last monitor. */
+    TRY(is_known_timeline && DO(n, read_notes).is_announced ? 0 : announce(n));
     struct membership m = comparison_members(n, &c, members);
 
     if (remember_standbys(&m, n->self)) {
@@ -304,29 +308,45 @@ clone_monitor(struct node *n, bool is_promoted)
     return state;
 }
 
-/* The cluster would demote a second active database by the scores, and might choose the real one.
+/*
+ * The cluster would demote a second active database by the scores, and might choose the real one.
+ * And a former primary that somebody starts after a boot may have been replaced by a node that is
+ * still silent. It has no standby, because none connects without a comparison.
  */
-static enum instance_state
-probe_primary(struct node *n)
+static bool
+is_foreign(struct node *n, const struct server_view *view, bool was_announced)
 {
     struct report reports[NODES_MAX];
     struct data_view data = {};
+    bool is_vouched = was_announced;
 
-    if (DO(n, read_reports, reports) == 0 && DO(n, read_data, &data) == 0) {
-        data.record = record_reviewed(n, &data, CLUSTER_ROLE_UNKNOWN, reports, n->n);
-        bool is_second = is_stray(&data.record);
+    for (size_t i = 0; i < n->n; i++) {
+        is_vouched = is_vouched || position_exists(view->standbys[i]);
+    }
+    if (DO(n, read_reports, reports) < 0 || DO(n, read_data, &data) < 0) {
+        return !is_vouched;
+    }
+    data.record = record_reviewed(n, &data, CLUSTER_ROLE_UNKNOWN, reports, n->n);
+    for (size_t i = 0; i < n->n; i++) {
+        if (i != n->self && reports[i].is_active &&
+            reports[i].member.record.epoch >= data.record.epoch) {
+            return true;
+        }
+    }
+    return is_stray(&data.record) || data.record.state == RECORD_SUPERSEDED ||
+           (!is_vouched && data.record.state != RECORD_MISSING);
+}
 
-        for (size_t i = 0; i < n->n; i++) {
-            is_second = is_second || (i != n->self && reports[i].is_active &&
-                                      reports[i].member.record.epoch >= data.record.epoch);
-        }
-        if (is_second) {
-            (void)err_set(n->e, ERR_CONFLICT, STRAY);
-            return INSTANCE_FAILED;
-        }
+static enum instance_state
+probe_primary(struct node *n, const struct server_view *view, bool was_announced)
+{
+    if (is_foreign(n, view, was_announced)) {
+        (void)err_set(n->e, ERR_CONFLICT, STRAY);
+        return INSTANCE_FAILED;
     }
     /* Without a score, as after a restart of Pacemaker, it would be demoted before its monitor. */
     (void)DO(n, set_score, n->self, SCORE_ACTIVE);
+    (void)!(was_announced ? announce(n) : 0);
     return INSTANCE_PROMOTED;
 }
 
@@ -344,7 +364,7 @@ clone_probe(struct node *n)
         return view.role == SERVER_PRIMARY ? INSTANCE_FAILED_PROMOTED : INSTANCE_FAILED;
     }
     if (view.role == SERVER_PRIMARY) {
-        return probe_primary(n);
+        return probe_primary(n, &view, notes.is_announced);
     }
     return view.role == SERVER_STANDBY ? INSTANCE_UNPROMOTED : without_server(n, &view, &notes);
 }

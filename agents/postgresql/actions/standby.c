@@ -30,6 +30,24 @@ wake(struct node *n)
 
 /* --- while a database is active --- */
 
+static bool
+is_recorded(struct position end, const struct promotion *record)
+{
+    return position_exists(recorded_end(end, record));
+}
+
+/* A promotion that has failed is notified too, and a stray answers like an active database. */
+static int
+require_promoted(struct node *n, size_t member, const struct source_view *source)
+{
+    return source->record.state == RECORD_MISSING ||
+                   (is_recorded(source->end, &source->record) &&
+                    strcmp(source->record.node, n->names[member]) == 0)
+               ? 0
+               : err_set(n->e, ERR_CONFLICT, "the cluster has not promoted the database on %s",
+                         n->names[member]);
+}
+
 /* ret->data must have been read, so that the answer of the active database is the later fact. */
 static int
 relate(struct node *n, size_t active, struct relation *ret)
@@ -37,6 +55,7 @@ relate(struct node *n, size_t active, struct relation *ret)
     struct rewind_facts f = {.end = ret->data.end};
 
     TRY(DO(n, ask, active, ret->data.end, &ret->source));
+    TRY(require_promoted(n, active, &ret->source));
     record_review(n, &ret->data, CLUSTER_ROLE_UNKNOWN,
                   &(struct report){.member.record = ret->source.record}, 1);
     TRY(DO(n, review_volumes, &ret->volumes));
@@ -115,14 +134,17 @@ set_aside(struct node *n, size_t active, const struct relation *r)
 }
 
 static int
-follow(struct node *n, const struct server_view *view, size_t active)
+follow(struct node *n, const struct server_view *view, size_t active, uint64_t epoch)
 {
     const struct notes notes = DO(n, read_notes);
     struct relation r = {};
 
     TRY(read_detached(n, active, &r.data));
+    const bool is_compared = notes.source == active && r.data.record.epoch == epoch &&
+                             is_recorded(r.data.end, &r.data.record);
+
     /* It connects again by itself. To ask a node that has just died would delay the failover. */
-    if (notes.source == active && view->role == SERVER_STANDBY && !view->is_streaming) {
+    if (is_compared && view->role == SERVER_STANDBY && !view->is_streaming) {
         TRY(DO(n, review_volumes, &r.volumes));
     } else if (relate(n, active, &r) < 0) {
         TRY(view->role == SERVER_DOWN ? standby_rest(n) : 0);
@@ -239,7 +261,7 @@ standby_tend(struct node *n, const struct server_view *view)
     size_t active = active_of(n, reports);
 
     if (active != NO_MEMBER) {
-        return follow(n, view, active);
+        return follow(n, view, active, reports[active].member.record.epoch);
     }
     /* Its source may be about to report, and commits may depend on this connection. */
     return view->is_streaming ? 0 : apply(n, *view);
