@@ -10,6 +10,13 @@
 constexpr uint64_t RECOVERY_STALL_MS = 300 * MS_PER_S;
 
 /*!
+ * \brief Remove the lock files of a server that has no process; fails if it has one
+ *
+ * PostgreSQL would not start if any process of its user had the pid in one of these files.
+ */
+int server_remove_stale_locks(const struct server *s, struct err *e) OCF_MUST_CHECK;
+
+/*!
  * \brief Start the server, and return when its recovery runs or it is open
  *
  * \param[in] options  further arguments of postgres, up to nullptr

@@ -153,12 +153,13 @@ replica_admit(const struct replica *r, const char *address, const char *label, s
 
     TRY(directory_make(s, RUN_DIRECTORY, 02775, e));
     TRY(replica_renew_password(r, address, e));
+    /* A source that has become a standby would pass on a timeline that was never compared. */
     buf_addf(&text, LABEL "%s\nprimary_conninfo = '", label);
     add_conninfo(r, address, PASSWORD_FILE(s), &text);
-    buf_addf(
-        &text,
-        " application_name=%s tcp_user_timeout=2000 keepalives_idle=1 keepalives_interval=1'\n",
-        r->name);
+    buf_addf(&text,
+             " application_name=%s target_session_attrs=primary tcp_user_timeout=2000 "
+             "keepalives_idle=1 keepalives_interval=1'\n",
+             r->name);
     return set_source(s, buf_str(&text), e);
 }
 

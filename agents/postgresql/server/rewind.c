@@ -227,6 +227,7 @@ complete_recovery(const struct server *s, struct err *e)
         "-c", "recovery_min_apply_delay=0", nullptr};
     struct control c;
 
+    TRY(server_remove_stale_locks(s, e));
     TRY(control_read(s, &c, e));
     if (c.state == CONTROL_SHUT_DOWN) {
         return 0;
@@ -240,7 +241,6 @@ complete_recovery(const struct server *s, struct err *e)
         TRY(server_shut_down(s, e));
         return rc;
     }
-    TRY(file_remove(s, PATH("%s/postmaster.pid", s->data), e));
     TRY(data_set_for_standby(s, false, e));
     int rc = OWNER_RUN(s, nullptr, e, PATH("%s/postgres", s->programs), "--single", "-D", s->data,
                        "template1");

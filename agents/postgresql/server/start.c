@@ -71,12 +71,16 @@ explain_end(const struct server *s, time_t since, struct err *e)
     return err_advise(e, "see %s", s->log);
 }
 
-/* PostgreSQL would not start if any process of its user had the pid in one of these files. */
-static int
-remove_stale_locks(const struct server *s, struct err *e)
+int
+server_remove_stale_locks(const struct server *s, struct err *e)
 {
     const char *socket = PATH("%s/.s.PGSQL.%u.lock", s->sockets, s->port);
+    OCF_PROCESSES struct processes all = {};
 
+    TRY(processes_find(s, &all, e));
+    if (all.n > 0) {
+        return err_set(e, ERR_CONFLICT, "somebody else has started PostgreSQL in %s", s->data);
+    }
     TRY(file_remove(s, PATH("%s/postmaster.pid", s->data), e));
     return lock_is_held(s, socket) ? 0 : file_remove(s, socket, e);
 }
@@ -153,7 +157,7 @@ server_launch(const struct server *s, const char *const options[], struct err *e
     OCF_PROCESSES struct processes all = {};
 
     TRY(directory_make(s, s->sockets, 02775, e));
-    TRY(remove_stale_locks(s, e));
+    TRY(server_remove_stale_locks(s, e));
     OCF_CLOSE int log_fd = open_log(s, e);
 
     TRY(log_fd);
