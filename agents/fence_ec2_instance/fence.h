@@ -56,7 +56,7 @@ struct fence {
     struct fence_target target;
     struct own_instance own;
     struct turns turns;
-    struct aws_session *session; /* NULL until fence_open_session() has succeeded */
+    struct aws_session *session; /* nullptr until fence_open_session() has succeeded */
     uint64_t begun_ms;           /* when this action began, on the monotonic clock */
     int64_t begun_s;             /* when this action began, in seconds since 1970 */
     uint64_t earlier_ms;         /* time from the first attempt to fence the node until begun_ms */
@@ -90,7 +90,7 @@ bool fence_is_going_off(const struct fence *f);
 /*!
  * \brief Send one StartInstances request, unless the instance hibernates
  *
- * \param[out] ret_before  the state before the request; may be NULL
+ * \param[out] ret_before  the state before the request; may be nullptr
  */
 int fence_send_start(struct fence *f, enum ec2_instance_state *ret_before,
                      struct err *e) OCF_MUST_CHECK;

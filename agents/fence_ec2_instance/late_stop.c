@@ -76,7 +76,7 @@ create_ban(const struct fence *f, const struct cib *c, const char *id, const cha
     return change_constraint(f, "--create", buf_str(&xml), e);
 }
 
-/* Return the agent's constraints as a NULL-terminated array, which the caller must free. */
+/* Return the agent's constraints as a null-terminated array, which the caller must free. */
 static const struct xml_node **
 select_bans(const struct cib *c)
 {

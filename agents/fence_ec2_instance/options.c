@@ -56,7 +56,7 @@ unquote(char *value)
     return value;
 }
 
-/* Set an option from a line "NAME=VALUE"; `value` is NULL if the line has no '='. */
+/* Set an option from a line "NAME=VALUE"; `value` is nullptr if the line has no '='. */
 static int
 read_line(struct fence_options *o, const char *name, const char *value, struct err *e)
 {

@@ -28,10 +28,10 @@ enum fence_action {
     FENCE_METADATA,
 };
 
-/* The strings point into `input` or into main()'s arguments. An unset option is NULL. */
+/* The strings point into `input` or into main()'s arguments. An unset option is nullptr. */
 struct fence_options {
     /*
-     * aws.region is the region of this node. It is normally NULL, and the region is then read from
+     * aws.region is the region of this node. It is normally nullptr, and the region is then read from
      * the metadata service. With skip_race_check, this node may be outside EC2, so aws.region is
      * set to the option `region`, the region of the instance to fence.
      */
@@ -43,8 +43,8 @@ struct fence_options {
     const char *plug;     /* id of the instance, or name of the node */
     const char *plug_id;  /* `plug` if it is the id of an instance */
     const char *nodename; /* name of the node to fence, which Pacemaker adds to the options */
-    const char *tag;      /* key of the tag that holds the node name; NULL: none */
-    const char *region;   /* the instance's region, or NULL for this node's region */
+    const char *tag;      /* key of the tag that holds the node name; nullptr: none */
+    const char *region;   /* the instance's region, or nullptr for this node's region */
     const char *access_key;
     const char *secret_key;
     const char *filter;
@@ -89,7 +89,7 @@ constexpr int FENCE_OPTIONS_MAX = 64;
 
 struct fence_option {
     struct param param;
-    const char *obsoletes; /* older name of the same option; NULL: there is none */
+    const char *obsoletes; /* older name of the same option; nullptr: there is none */
     char long_name[32];    /* command-line spelling, with '-' instead of '_' */
     char letter;           /* short option; '\0': there is none */
     bool is_flag;          /* the option takes no value on the command line */
@@ -99,7 +99,7 @@ struct fence_option {
 /*! \brief All options; the last row has no name. Static storage. */
 const struct fence_option *fence_option_table(void);
 
-/* All actions in the metadata; the last row is NULL. */
+/* All actions in the metadata; the last row is nullptr. */
 extern const char *const fence_action_names[];
 
 /*! \brief Append the metadata as XML. Source: ClusterLabs fence-agents, lib/metadata.rng. */

@@ -21,7 +21,7 @@ constexpr int VARIABLES_MAX = 16;
 #define SYSTEM_PATH "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 struct environment {
-    char *variables[VARIABLES_MAX]; /* NULL-terminated */
+    char *variables[VARIABLES_MAX]; /* null-terminated */
     size_t n;
 };
 

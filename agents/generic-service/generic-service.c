@@ -181,7 +181,7 @@ probe(struct ocf_ctx *ctx, struct ocf_probe *ret)
 
 /* --- start ------------------------------------------------------------------------------------ */
 
-/* Either `u` or `start` is NULL. */
+/* Either `u` or `start` is nullptr. */
 static int
 wait_for_checks(const struct ocf_ctx *ctx, struct unit *u, const struct command *start,
                 struct err *e)

@@ -82,7 +82,7 @@ void life_end(const struct ocf_ctx *ctx, struct life *l);
 /*!
  * \brief Bring the known processes up to date. Returns 0 or -ERR_SYSTEM
  *
- * \param[in] cgroup  that of the unit, which may be ""; NULL for a service with commands
+ * \param[in] cgroup  that of the unit, which may be ""; nullptr for a service with commands
  */
 int life_look(const struct ocf_ctx *ctx, const char *cgroup, struct life *l,
               struct err *e) OCF_MUST_CHECK;
@@ -97,16 +97,16 @@ int life_add_descendants(struct life *l, bool spares_daemons, struct err *e) OCF
 /*! \brief Note that the service works with the processes of the last look. */
 void life_confirm(struct life *l);
 
-/*! \brief Return a process of the last look with this role, or NULL. */
+/*! \brief Return a process of the last look with this role, or nullptr. */
 const struct process *life_find(const struct life *l, enum life_role role);
 
-/*! \brief Return a holder that was alive at the last look, or NULL. */
+/*! \brief Return a holder that was alive at the last look, or nullptr. */
 const struct process *life_holder(const struct life *l);
 
 /*! \brief Whether only other programs listen on the ports of the checks. */
 bool life_has_only_others(const struct life *l);
 
-/*! \brief Return an own client of a container engine that the last look has found, or NULL. */
+/*! \brief Return an own client of a container engine that the last look has found, or nullptr. */
 const struct process *life_client(const struct life *l);
 
 /*! \brief Whether the last look suggests that the service runs in a container engine. */

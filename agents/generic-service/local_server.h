@@ -14,7 +14,7 @@
 struct local_server {
     struct addr address; /* family 0 if none is given */
     uint16_t port;
-    const char *url; /* NULL: only connect */
+    const char *url; /* nullptr: only connect */
 };
 
 /*! \brief Parse check_port. Returns 0 or -ERR_PARAM. */

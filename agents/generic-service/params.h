@@ -4,7 +4,7 @@
 
 #include "ocf/agent.h"
 
-/* A text is NULL if its parameter is not set. */
+/* A text is nullptr if its parameter is not set. */
 struct params {
     struct aws_params aws; /* the framework requires this member in every agent */
     const char *unit;

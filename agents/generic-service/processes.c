@@ -252,7 +252,7 @@ process_signal(const struct process *p, int signal_number)
 
 /*
  * Signal all processes except keepers, which end by themselves. Killing a keeper would lose its
- * descendants. Returns one of the other processes, or NULL if there are only keepers.
+ * descendants. Returns one of the other processes, or nullptr if there are only keepers.
  */
 static const struct process *
 signal_members(const struct process_list *list, int signal_number, bool is_logged)

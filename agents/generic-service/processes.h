@@ -34,7 +34,7 @@ void process_list_done(struct process_list *list);
 /*!
  * \brief Return a mark, "OCF_AWS_SERVICE=PID-NAMESPACE/RESOURCE/COMMAND.PID/". The caller frees it
  *
- * \param[in] command  the name of a command that this action runs; NULL for the beginning that all
+ * \param[in] command  the name of a command that this action runs; nullptr for the beginning that all
  *                     marks of the resource have in common
  */
 char *processes_mark(const char *resource, const char *command);
@@ -45,7 +45,7 @@ char *processes_mark_of_all(const char *resource, const char *command);
 /*!
  * \brief List the living processes of this node. Returns 0 or -ERR_SYSTEM
  *
- * Members have \p mark or are in \p cgroup, or descend from a member. Both may be NULL.
+ * Members have \p mark or are in \p cgroup, or descend from a member. Both may be nullptr.
  */
 int processes_list(const char *mark, const char *cgroup, struct process_list *ret,
                    struct err *e) OCF_MUST_CHECK;

@@ -59,7 +59,7 @@ struct check {
     struct reach *items; /* the addresses of one resource are adjacent */
     size_t n;
     uint64_t read_ms;         /* when the CIB was last read; 0 forces the next monitor to read it */
-    struct xml_document *cib; /* NULL unless the CIB has just been read */
+    struct xml_document *cib; /* nullptr unless the CIB has just been read */
 };
 
 static void

@@ -17,7 +17,7 @@
     "node_state[@uname='%s']/transient_attributes/*/nvpair[starts-with(@name,'" READY "') and "    \
     "(@value='1' or starts-with(@value,'0: '))]"
 
-/* Return the value of an attribute in the CIB, or NULL. */
+/* Return the value of an attribute in the CIB, or nullptr. */
 static const char *
 shown(const struct cib *c, const char *node, const char *prefix, const char *resource)
 {
@@ -27,7 +27,7 @@ shown(const struct cib *c, const char *node, const char *prefix, const char *res
     return xml_attribute(cib_transient(c, node, name), "value");
 }
 
-/* Set an attribute, or delete it for NULL, unless the CIB has that already. */
+/* Set an attribute, or delete it for nullptr, unless the CIB has that already. */
 static void
 show(const struct cib *c, const char *node, const char *prefix, const char *resource,
      const char *value, struct deadline d)

@@ -165,7 +165,7 @@ const struct ipsec_daemon ipsec_strongswan = {.check = strongswan_check,
 
 /*
  * Run an `ipsec whack` command for the connection named `part`, such as NAME/1x1. If `part` is
- * NULL, the command applies to all connections.
+ * nullptr, the command applies to all connections.
  */
 static int
 whack(const char *command, const char *part, struct deadline d, struct buf *ret, struct err *e)
@@ -201,7 +201,7 @@ leads_to(const char *side, const struct addr *target)
  *   000 "NAME/1x1": 10.0.0.0/16===203.0.113.1...203.0.113.2===10.2.0.0/16; unrouted
  *
  * The "000" is optional. A connection with one subnet on each side has one part, NAME. If `target`
- * is not NULL, skip the parts whose remote subnet does not contain `target`. Returns false if no
+ * is not nullptr, skip the parts whose remote subnet does not contain `target`. Returns false if no
  * part is left.
  */
 static bool

@@ -34,7 +34,7 @@ struct ipsec_daemon {
 
     /*!
      * Initiate the missing IPsec SAs or terminate the existing SAs, and wait for the result. If
-     * \p target is not NULL, Libreswan changes only the SAs that carry traffic to that address.
+     * \p target is not nullptr, Libreswan changes only the SAs that carry traffic to that address.
      * Returns 0 or an error.
      */
     int (*change)(const struct connection *c, enum ipsec_change change, const struct addr *target,

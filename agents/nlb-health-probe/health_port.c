@@ -30,7 +30,7 @@ count_ports(const struct params *p)
     return p->bind.n == 0 ? 1 : p->bind.n;
 }
 
-/* Return the URL path for HTTP health checks, or NULL if the health checks use plain TCP. */
+/* Return the URL path for HTTP health checks, or nullptr if the health checks use plain TCP. */
 static const char *
 http_path(const struct params *p)
 {

@@ -53,7 +53,7 @@ struct connection {
 
 static struct {
     qb_loop_t *loop;
-    const char *path; /* URL path for HTTP health checks, or NULL for TCP health checks */
+    const char *path; /* URL path for HTTP health checks, or nullptr for TCP health checks */
     uid_t agent_uid;  /* only this user may send control requests */
     unsigned n_clients;
     int n_ports;
@@ -87,7 +87,7 @@ count_answer(bool is_healthy, bool own)
 
 /* --- HTTP connections ------------------------------------------------------------------------- */
 
-/* Return the oldest open connection, or NULL if no connection is open. */
+/* Return the oldest open connection, or nullptr if no connection is open. */
 static struct connection *
 oldest_connection(void)
 {

@@ -59,7 +59,7 @@ void listener_process_done(struct listener_process *p);
  *
  * Once the listener has answered a health check, listener_find() is sure to find it.
  *
- * \param[in]  path      URL path for HTTP health checks, or NULL for TCP health checks
+ * \param[in]  path      URL path for HTTP health checks, or nullptr for TCP health checks
  * \param[in]  port_fds  at most LISTENER_PORTS_MAX listening sockets; the caller closes them
  * \param[out] ret       the child process; control_fd is not connected
  *

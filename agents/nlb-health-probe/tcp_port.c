@@ -114,7 +114,7 @@ tcp_port_listen(const struct tcp_port *t, int *ret_fd, struct err *e)
 /* --- check ------------------------------------------------------------------------------------ */
 
 /*
- * Connect, send an HTTP request if `path` is not NULL, and receive the answer. Returns 0,
+ * Connect, send an HTTP request if `path` is not nullptr, and receive the answer. Returns 0,
  * -ERR_CONNECT with errno set, or an error of deadline_poll().
  */
 static int

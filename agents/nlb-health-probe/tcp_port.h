@@ -38,7 +38,7 @@ int tcp_port_listen(const struct tcp_port *t, int *ret_fd, struct err *e) OCF_MU
  * A TCP health check succeeds when the listener closes the connection. An open connection does not
  * prove that the listener works, because the kernel accepts connections even if the listener hangs.
  *
- * \param[in] path  URL path that must return status 200, or NULL for a TCP health check
+ * \param[in] path  URL path that must return status 200, or nullptr for a TCP health check
  *
  * \return 0; -ERR_CONNECT; -ERR_TIMEOUT; -ERR_CANCELLED; -ERR_SERVICE for an HTTP status other than
  *         200; -ERR_SYSTEM

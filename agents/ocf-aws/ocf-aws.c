@@ -210,7 +210,7 @@ find_command(struct terminal *t, const char *name)
     return nullptr;
 }
 
-/* `words` are those after the name of the command, and end with NULL. */
+/* `words` are those after the name of the command, and end with nullptr. */
 static enum status
 run_command(struct terminal *t, const struct command *c, char **words, struct call *call)
 {

@@ -21,7 +21,7 @@ static const char *const types[FAMILIES] = {"A", "AAAA"};
 /* --- reading --------------------------------------------------------------------------------- */
 
 /*
- * Set z->of[f] to the A or AAAA record that the agent may change, or to NULL. A record that must
+ * Set z->of[f] to the A or AAAA record that the agent may change, or to nullptr. A record that must
  * not be touched, such as an alias, is an error only if the agent wants to write an address of the
  * family `f`.
  */

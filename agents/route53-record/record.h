@@ -25,7 +25,7 @@ enum value_word { VALUE_ADDRESSES, VALUE_PRIVATE, VALUE_PUBLIC };
 struct zone {
     char id[ROUTE53_ID_MAX];
     struct route53_sets sets; /* all records of the host name, from the last read */
-    /* The A and the AAAA record in `sets` that the agent may change, or NULL if none. */
+    /* The A and the AAAA record in `sets` that the agent may change, or nullptr if none. */
     const struct route53_set *of[FAMILIES];
     struct route53_zone shown; /* result of GetHostedZone; `id` is "" until the zone is read */
     struct route53_batch batch;

@@ -47,7 +47,7 @@ bool deferred_is_empty(const struct deferred_writes *p);
 struct deferred_item deferred_item(const char *region, const char *table_id,
                                    const struct addr *destination, const char *seen);
 
-/*! \brief Find the item that covers \p route or its whole region. Returns NULL if there is none. */
+/*! \brief Find the item that covers \p route or its whole region, or return nullptr. */
 const struct deferred_item *deferred_find(const struct deferred_writes *p,
                                           const struct deferred_item *route);
 

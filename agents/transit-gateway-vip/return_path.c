@@ -118,7 +118,7 @@ report_table(const struct reply *reply, const struct tgw_region *r, const char *
 
 /*
  * Follow the reply through the TGW that owns the attachment `entry`. Returns the attachment where
- * the reply enters the next TGW, or NULL if the check ends here.
+ * the reply enters the next TGW, or nullptr if the check ends here.
  */
 static const struct tgw_attachment *
 cross_gateway(const struct reply *reply, const struct tgw_attachment *entry)

@@ -47,7 +47,7 @@ topology_attachment(const struct topology_gateway *gateway, const char *resource
 }
 
 /*
- * Return the TGW at the other end of the peering attachment `a`. Return NULL if `a` is not a
+ * Return the TGW at the other end of the peering attachment `a`. Return nullptr if `a` is not a
  * peering attachment, or if the peer's region has answered but does not list this peering.
  */
 static struct topology_gateway *
@@ -190,7 +190,7 @@ topology_path_may_exist(const struct topology *p, const struct topology_gateway 
 
 /*
  * Return the next hop from the VPC or TGW `from_id` through the attachment `a`. The hop's target is
- * NULL if this attachment does not lead to the destination VPC.
+ * nullptr if this attachment does not lead to the destination VPC.
  */
 static struct topology_hop
 hop_through(const struct topology *p, const char *from_id, const struct tgw_attachment *a)

@@ -18,11 +18,11 @@
 
 struct topology_gateway {
     const char *id;
-    const struct tgw_region *region; /* NULL if the TGW is known only from a peering */
+    const struct tgw_region *region; /* nullptr if the TGW is known only from a peering */
     size_t distance; /* number of TGWs on the path to the destination VPC, including this one */
 
     /* TGWs that are connected by peerings form a group. */
-    const struct topology_gateway *first; /* the group's first TGW; its `region` is never NULL */
+    const struct topology_gateway *first; /* the group's first TGW; its `region` is never nullptr */
     bool may_have_unseen_peers;           /* the group reaches a region that did not answer */
 };
 
@@ -30,15 +30,15 @@ struct topology {
     const char *vpc_id; /* the destination VPC */
     struct topology_gateway *gateways;
     size_t n_gateways;
-    /* The first TGW to which the destination VPC is attached, or NULL if there is none. */
+    /* The first TGW to which the destination VPC is attached, or nullptr if there is none. */
     const struct topology_gateway *attached;
 };
 
 /* A step on a path to the destination VPC. */
 struct topology_hop {
-    const char *target;                     /* the route's target, or NULL if there is no path */
-    const struct topology_gateway *gateway; /* the next TGW, or NULL on the last step */
-    const struct tgw_attachment *entry;     /* the next TGW's attachment, or NULL if unknown */
+    const char *target;                     /* the route's target, or nullptr if there is no path */
+    const struct topology_gateway *gateway; /* the next TGW, or nullptr on the last step */
+    const struct tgw_attachment *entry;     /* the next TGW's attachment, or nullptr if unknown */
 };
 
 /*! \brief Return true if any of \p regions has a peering that involves the region \p name. */
@@ -55,11 +55,11 @@ struct topology topology_make(const struct tgw_region *regions, size_t n_regions
 /*!
  * \brief Find a TGW by its id
  *
- * The result is never NULL for a TGW that appears in a route table or an attachment of the regions.
+ * The result is never nullptr for a TGW in a route table or an attachment of the regions.
  */
 struct topology_gateway *topology_gateway(const struct topology *p, const char *tgw_id);
 
-/*! \brief Find the attachment that connects a VPC or a peer TGW to \p gateway, or return NULL. */
+/*! \brief Return the attachment that connects a VPC or a peer TGW to \p gateway, or nullptr. */
 const struct tgw_attachment *topology_attachment(const struct topology_gateway *gateway,
                                                  const char *resource_id);
 

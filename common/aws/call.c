@@ -88,7 +88,7 @@ env_is_true(const char *name)
 }
 
 /*
- * Find the URL that the user has set for a service, or return NULL. In order of precedence, the
+ * Find the URL that the user has set for a service, or return nullptr. In order of precedence, the
  * settings are: the endpoint_url parameter, AWS_ENDPOINT_URL_<SERVICE>, AWS_ENDPOINT_URL, the URL
  * in the profile.
  * Source: AWS SDKs and Tools Reference Guide, "Service-specific endpoints".

@@ -21,7 +21,7 @@ struct recorder;
 /* A supplier of credentials. All sessions that use the same IAM role share one supplier. */
 struct aws_credentials_source {
     /*!
-     * \brief Get credentials. This callback is NULL if `current` holds fixed credentials.
+     * \brief Get credentials. This callback is nullptr if `current` holds fixed credentials.
      *
      * \param[in]  renew  true to bypass the cache, because AWS has rejected the previous
      *                    credentials
@@ -29,7 +29,7 @@ struct aws_credentials_source {
      */
     int (*get)(void *arg, bool renew, struct deadline d, const struct aws_credentials **ret,
                struct err *e);
-    /*! Called after IAM has denied an API call that used these credentials. May be NULL. */
+    /*! Called after IAM has denied an API call that used these credentials. May be nullptr. */
     void (*denied)(void *arg);
     void *arg;
     const struct aws_credentials *current; /* the last result of get() */
@@ -49,21 +49,21 @@ struct aws_service {
  */
 struct aws_session {
     struct http_transport transport;
-    struct aws_credentials_source *credentials; /* NULL: requests are not signed */
+    struct aws_credentials_source *credentials; /* nullptr: requests are not signed */
     const char *region;
-    /* The parameter endpoint_url, which may contain {service} and {region}. NULL: not set. */
+    /* The parameter endpoint_url, which may contain {service} and {region}. nullptr: not set. */
     const char *endpoint_url;
     /*
-     * The AWS config files, which may set endpoint URLs, or NULL if there are no such files.
+     * The AWS config files, which may set endpoint URLs, or nullptr if there are no such files.
      */
     const struct profile_files *config;
     const char *profile; /* name of the profile to use in `config` */
     /*
      * The node's cache, which stores the clock skew and the state of the Route 53 rate limit. If it
-     * is NULL, requests are not rate-limited.
+     * is nullptr, requests are not rate-limited.
      */
     const struct cache *cache;
-    struct recorder *recorder; /* NULL: calls are not recorded */
+    struct recorder *recorder; /* nullptr: calls are not recorded */
     uint64_t attempt_ms;       /* timeout of one attempt */
     int64_t skew_s; /* how many seconds AWS's clock is ahead of this host; see clock_skew_get() */
     bool skew_corrected;   /* `skew_s` has been corrected, and no request has used it yet */
@@ -80,7 +80,7 @@ constexpr int AWS_ANSWER_MAX = 3 * 1024 * 1024;
 struct aws_call {
     const struct aws_service *service;
     const char *action;          /* API action, e.g. "ReplaceRoute" */
-    struct aws_session *session; /* if NULL, set to the session passed to aws_call_all() */
+    struct aws_session *session; /* if nullptr, set to the session passed to aws_call_all() */
     /*
      * Time limit for all attempts and pauses together. When the limit is reached, the call fails
      * with the error of its last attempt. If this is 0, only the deadline applies.
@@ -106,7 +106,7 @@ struct aws_call {
      */
     void (*rephrase)(struct aws_call *c, void *arg);
     void *arg;                   /* second argument of the callbacks */
-    struct xml_document *answer; /* out: parsed answer; NULL after an error or if `read` is set */
+    struct xml_document *answer; /* out: parsed answer; nullptr after an error or with `read` */
     size_t n_nodes;              /* out: upper bound for the number of XML nodes in the answer */
     struct err error;            /* out: code 0 when the call has succeeded */
     /*
@@ -132,7 +132,7 @@ void aws_call_init_rest(struct aws_call *c, const struct aws_service *service, c
                         const char *method, const char *path);
 
 /*!
- * \brief Add a form field, unless \p value is NULL
+ * \brief Add a form field, unless \p value is nullptr
  *
  * \p name is a printf format. If the form becomes too large, aws_call_all() reports the error.
  */

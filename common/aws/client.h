@@ -6,7 +6,7 @@
 #include "aws/recording.h"
 #include "aws/roles.h"
 
-/* What the user has set for the requests of a client. A string is NULL if it is not set. */
+/* What the user has set for the requests of a client. A string is nullptr if it is not set. */
 struct aws_options {
     const char *region;
     const char *profile;
@@ -78,7 +78,7 @@ int aws_client_session_in(struct aws_client *c, const char *region, struct deadl
 /*!
  * \brief The session for API calls in a region with a given role
  *
- * \param[in] role_arn  NULL for the node's own credentials, else valid until aws_client_done()
+ * \param[in] role_arn  nullptr for the node's own credentials, else valid until aws_client_done()
  */
 int aws_client_session_as(struct aws_client *c, const char *region, const char *role_arn,
                           struct deadline d, struct aws_session **ret,

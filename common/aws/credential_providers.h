@@ -6,7 +6,7 @@
 #include "aws/imds.h"
 
 /*
- * The resource parameters that select credentials. A parameter that is not set is NULL. The caller
+ * The resource parameters that select credentials. A parameter that is not set is nullptr. The caller
  * owns the strings.
  */
 struct credentials_options {
@@ -28,7 +28,7 @@ struct providers {
 /*!
  * \brief Find the profile that the user has named, in the parameters or in AWS_PROFILE
  *
- * \return "default" when only a credentials file is named; NULL when nothing is named
+ * \return "default" when only a credentials file is named; nullptr when nothing is named
  */
 const char *credentials_profile(const struct credentials_options *options);
 

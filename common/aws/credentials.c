@@ -112,7 +112,7 @@ read_cache(struct credential_chain *c)
     for (size_t i = 0; i < N_LINES; i++) {
         lines[i] = strsep(&rest, "\n");
     }
-    /* lines[RENEW] is NULL only if the entry has fewer than five complete lines. */
+    /* lines[RENEW] is nullptr only if the entry has fewer than five complete lines. */
     if (lines[RENEW] == nullptr || !parse_number(lines[EXPIRES], &expires_s) || expires_s == 0 ||
         aws_credentials_set(&c->current, lines[KEY_ID], lines[SECRET], lines[TOKEN]) < 0) {
         return;

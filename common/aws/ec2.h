@@ -8,7 +8,7 @@
 
 /*
  * The EC2 API, version 2016-11-15. Each function wraps one API action and stores the result in a
- * struct. The parameter `e` must not be NULL, and is written only on failure.
+ * struct. The parameter `e` must not be nullptr, and is written only on failure.
  */
 
 extern const struct aws_service ec2_service;
@@ -91,15 +91,15 @@ struct ec2_route_tables {
 
 void ec2_route_tables_done(struct ec2_route_tables *t);
 
-/*! \brief Return the table that a subnet uses, or NULL. \p all must be read with_subnets. */
+/*! \brief Return the table that a subnet uses, or nullptr. \p all must be read with_subnets. */
 const struct ec2_route_table *ec2_table_of_subnet(const struct ec2_route_tables *all,
                                                   const char *subnet_id);
 
-/*! \brief Find the route to exactly this destination; NULL when there is no such route. */
+/*! \brief Find the route to exactly this destination; nullptr when there is no such route. */
 const struct ec2_route *ec2_find_route(const struct ec2_route_table *t,
                                        const struct addr *destination);
 
-/*! \brief Return the route that AWS uses for an address (longest prefix match), or NULL. */
+/*! \brief Return the route that AWS uses for an address (longest prefix match), or nullptr. */
 const struct ec2_route *ec2_lookup_route(const struct ec2_route_table *t,
                                          const struct addr *address);
 
@@ -108,16 +108,16 @@ const struct ec2_route *ec2_lookup_route(const struct ec2_route_table *t,
  * memory.
  */
 struct ec2_table_query {
-    /* Read only this VPC's tables, or those of all VPCs if NULL. Ignored if `ids` is set. */
+    /* Read only this VPC's tables, or those of all VPCs if nullptr. Ignored if `ids` is set. */
     const char *vpc_id;
-    /* Read exactly the tables with these ids. If NULL, vpc_id and subnet_id select the tables. */
+    /* Read exactly these tables. If nullptr, vpc_id and subnet_id select the tables. */
     const char (*ids)[AWS_ID_MAX];
     size_t n_ids;
     bool skips_deleted; /* an id that EC2 does not know is no error */
     uint64_t page_ms;   /* time limit for each call; 0: only the deadline */
     /*
      * Read only the table that is associated with this subnet. "" selects the main table of the
-     * VPC, and NULL selects all tables. This member is ignored if `ids` is set.
+     * VPC, and nullptr selects all tables. This member is ignored if `ids` is set.
      */
     const char *subnet_id;
     /*

@@ -6,7 +6,7 @@
 
 /*
  * The EC2 API calls that read the addresses of ENIs: Elastic IPs and secondary private addresses.
- * The parameter `e` must not be NULL, and is written only on failure.
+ * The parameter `e` must not be nullptr, and is written only on failure.
  */
 
 /* An Elastic IP. */

@@ -39,7 +39,7 @@ struct ec2_instance_query {
     const char *filter; /* name of a filter of DescribeInstances */
     const char *const *values;
     size_t n_values; /* 0 selects all instances */
-    const char *tag; /* key of the tag to read from each instance, or NULL */
+    const char *tag; /* key of the tag to read from each instance, or nullptr */
     bool is_broad;   /* the filter may match many instances */
 };
 
@@ -73,7 +73,7 @@ void ec2_instance_list_done(struct ec2_instance_list *list);
 
 #define OCF_EC2_INSTANCES OCF_CLEANUP(ec2_instance_list_done)
 
-/*! \brief Find an instance by its id. Returns NULL if the instance is not in the list. */
+/*! \brief Find an instance by its id. Returns nullptr if the instance is not in the list. */
 const struct ec2_listed_instance *ec2_find_instance(const struct ec2_instance_list *list,
                                                     const char *id);
 

@@ -25,7 +25,7 @@ enum list_kind { LIST_VPC_TABLES, LIST_TGW_TABLES, LIST_ATTACHMENTS, LIST_PEERIN
 struct list {
     enum list_kind kind;
     struct tgw_region *region;
-    const struct addr_list *wanted; /* keep only routes to these addresses, unless NULL */
+    const struct addr_list *wanted; /* keep only routes to these addresses, unless nullptr */
     struct ec2_table_query query;   /* for LIST_VPC_TABLES, the query to send */
     struct ec2_route_table *table;  /* for LIST_ROUTES, the table to read */
     struct ec2_ids ids; /* read instead of the list, unless empty; the region owns them */

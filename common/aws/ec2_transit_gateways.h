@@ -66,7 +66,7 @@ struct tgw_region {
     struct aws_session *tgw_session; /* for TGW calls, which need the TGW owner's account */
     uint64_t timeout_ms;             /* time limit for each call, or 0 for no limit */
     /*
-     * If not NULL, a list that has failed for one attempt's time is replaced by a read of these
+     * If not nullptr, a list that has failed for one attempt's time is replaced by a read of these
      * ids. A region with a timeout gets no second chance after silence, because it is probably
      * lost.
      */
@@ -91,7 +91,7 @@ struct tgw_region {
 /*! \brief Free the routes and the inventory. The region can then be read again. */
 void tgw_region_clear(struct tgw_region *r);
 
-/*! \brief Find a VPC or TGW route table by its id; NULL if \p r has no such table. */
+/*! \brief Find a VPC or TGW route table by its id; nullptr if \p r has no such table. */
 struct ec2_route_table *tgw_find_table(const struct tgw_region *r, const char *id);
 
 /*!

@@ -60,7 +60,7 @@ int endpoint_expand(const char *template, const char *service, const char *regio
  *
  * \param[out] ret_other  that other service or region
  *
- * \return \p service or \p region, whichever the URL does not fit; else NULL
+ * \return \p service or \p region, whichever the URL does not fit; else nullptr
  */
 const char *endpoint_mismatch(const char *url, const char *service, const char *region,
                               char ret_other[ENDPOINT_REGION_MAX]);

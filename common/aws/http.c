@@ -36,14 +36,14 @@ struct http {
     CURLM *multi;
     struct addresses addresses;
     size_t room;              /* bytes still available for answer bodies, in total */
-    const char *ca_directory; /* the system's hashed CA certificates; NULL to use its bundle file */
+    const char *ca_directory; /* the system's hashed CA certificates; nullptr for its bundle */
 };
 
 /* The state of one HTTP request while libcurl is working on it. */
 struct transfer {
     struct http *h;
     struct http_exchange *x;
-    CURL *easy; /* NULL after the exchange has ended */
+    CURL *easy; /* nullptr after the exchange has ended */
     struct address_use addresses;
     struct curl_slist *headers;
     struct curl_slist *connect_to;
@@ -74,7 +74,7 @@ on_body(char *data, size_t size, size_t n, void *arg)
     return len;
 }
 
-/* If `line` begins with `name`, return the rest without leading blanks; otherwise NULL. */
+/* If `line` begins with `name`, return the rest without leading blanks; otherwise nullptr. */
 static const char *
 header_value(const char *line, const char *name)
 {
@@ -409,7 +409,7 @@ is_in_no_proxy(const char *url)
 }
 
 /*
- * Return the proxy that libcurl uses for a request, without user and password, or NULL for a direct
+ * Return the proxy that libcurl uses for a request, without user and password, or nullptr for a direct
  * connection. libcurl does not report it, so this function repeats libcurl's rules.
  * Source: CURLOPT_NOPROXY(3).
  */
@@ -720,7 +720,7 @@ is_hashed_directory(const char *path)
 }
 
 /*
- * Return the system's hashed directory of CA certificates, or NULL if there is none. From such a
+ * Return the system's hashed directory of CA certificates, or nullptr if there is none. From such a
  * directory OpenSSL loads only the certificates that a handshake needs. Otherwise it must parse the
  * whole CA bundle, which takes about as long as the rest of a monitor action.
  */

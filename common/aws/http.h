@@ -36,10 +36,10 @@ constexpr int HTTP_BODIES_MAX = 8 * 1024 * 1024;
 struct http_request {
     const char *method; /* HTTP method: "GET", "PUT" or "POST" */
     const char *url;
-    const char *server; /* name of the server in error messages; NULL: "AWS API" */
+    const char *server; /* name of the server in error messages; nullptr: "AWS API" */
     const char *headers[HTTP_HEADERS_MAX]; /* complete header lines, "Name: value" */
     size_t n_headers;
-    const char *body; /* NULL: the request has no body */
+    const char *body; /* nullptr: the request has no body */
     size_t body_len;
     /*
      * Maximum number of bytes in the body of the answer. If the body is longer, the exchange fails
@@ -50,7 +50,7 @@ struct http_request {
     uint64_t attempt_ms; /* request timeout, unless the deadline comes first */
     bool direct;         /* never use a proxy; for link-local services such as IMDS */
     /*
-     * "ADDRESS:PORT" of this node, to connect to instead of the URL's host; NULL for other
+     * "ADDRESS:PORT" of this node, to connect to instead of the URL's host; nullptr for other
      * requests. The certificate is not checked, because the connection does not leave the node.
      */
     const char *local_server;
@@ -97,8 +97,8 @@ struct http_transport {
 };
 
 struct http_options {
-    const char *proxy;   /* proxy URL, or NULL to use https_proxy, no_proxy and so on */
-    const char *ca_file; /* file of trusted CAs, or NULL for the system's trust store */
+    const char *proxy;   /* proxy URL, or nullptr to use https_proxy, no_proxy and so on */
+    const char *ca_file; /* file of trusted CAs, or nullptr for the system's trust store */
 };
 
 /*!

@@ -30,7 +30,7 @@ struct http_job {
 /* The callbacks for each attempt. Each callback returns 0, or -ERR_x with job->error filled. */
 struct http_retry_ops {
     /*!
-     * Build job->x.request before each attempt, for example to sign it again. May be NULL if the
+     * Build job->x.request before each attempt, for example to sign it again. May be nullptr if the
      * request never changes.
      */
     int (*prepare)(void *arg, struct http_job *job);
@@ -39,7 +39,7 @@ struct http_retry_ops {
      * answer, job->error is already set.
      */
     int (*classify)(void *arg, struct http_job *job);
-    /*! Renew the credentials after an error of class AUTH. If NULL, such an error ends the job. */
+    /*! Renew the credentials after an error of class AUTH. If nullptr, that ends the job. */
     int (*refresh)(void *arg, struct http_job *job);
     void *arg;
 };
@@ -56,7 +56,7 @@ int http_retry_all(const struct http_transport *transport, const struct http_ret
                    struct http_job *jobs, size_t n, struct deadline d) OCF_MUST_CHECK;
 
 /*!
- * \brief Call \p see with the error before each back-off of this process. NULL ends that
+ * \brief Call \p see with the error before each back-off of this process. nullptr ends that
  *
  * If it returns false, the request fails with that error.
  */

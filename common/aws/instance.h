@@ -50,7 +50,7 @@ int instance_account(struct ec2_instance *n, struct deadline d, struct buf *ret,
 /*!
  * \brief Find a network interface of this node and its ENI
  *
- * \param[in] interface  name of the Linux link, or NULL for the primary interface (device 0)
+ * \param[in] interface  name of the Linux link, or nullptr for the primary interface (device 0)
  *
  * \return 0; -ERR_PARAM_LOCAL when the link does not exist or is not an ENI; -ERR_SYSTEM; other
  *         errors as instance_region()
@@ -61,7 +61,7 @@ int instance_nic(struct ec2_instance *n, const char *interface, struct deadline 
 /*!
  * \brief Check that a network interface exists on this host
  *
- * \param[in] interface  name of the Linux link; NULL is always valid
+ * \param[in] interface  name of the Linux link; nullptr is always valid
  *
  * \return 0; -ERR_PARAM_LOCAL when the link does not exist; -ERR_SYSTEM
  */

@@ -19,9 +19,9 @@
 /* One parsed line of a credentials or config file. For a section header, `key` is "". */
 struct profile_setting {
     const char *kind;    /* KIND in [KIND NAME]: "profile" or "services"; "" for [NAME] */
-    const char *section; /* section name, or NULL if the line is outside any section */
+    const char *section; /* section name, or nullptr if the line is outside any section */
     const char *key;
-    const char *subkey; /* name of a setting that is nested below `key`, or NULL */
+    const char *subkey; /* name of a setting that is nested below `key`, or nullptr */
     const char *value;
     unsigned line;
 };
@@ -93,7 +93,7 @@ describe_error(const char *text, const char *error)
 }
 
 /*
- * Parse one line, and store its setting, if any, in `ret`. Returns NULL on success, or a message
+ * Parse one line, and store its setting, if any, in `ret`. Returns nullptr on success, or a message
  * that describes the syntax error.
  */
 static const char *
@@ -214,7 +214,7 @@ profile_read_file(const char *path, struct buf *ret, struct err *e)
 
 /*
  * Find ~/.aws/NAME. If HOME is not set, as in actions that Pacemaker starts, the home directory is
- * read from the user database. Returns `out`; NULL when there is no such file.
+ * read from the user database. Returns `out`; nullptr when there is no such file.
  */
 static const char *
 find_in_home(const char *name, char out[PATH_MAX])
@@ -229,7 +229,7 @@ find_in_home(const char *name, char out[PATH_MAX])
     return access(out, F_OK) == 0 ? out : nullptr;
 }
 
-/* Read the file at `path`, which must exist. If `path` is NULL, read ~/.aws/NAME if it exists. */
+/* Read the file at `path`, which must exist. For nullptr, read ~/.aws/NAME if it exists. */
 static int
 read_settings(const char *path, const char *name, struct profile_file *ret, struct err *damage,
               struct err *e)
@@ -269,7 +269,7 @@ profile_files_done(struct profile_files *f)
 /* --- values ---------------------------------------------------------------------------------- */
 
 /*
- * Returns the value of the last setting that matches all arguments, or NULL if no setting matches.
+ * Returns the value of the last setting that matches all arguments, or nullptr if no setting matches.
  * The value may be "".
  */
 static const char *
@@ -298,7 +298,7 @@ find_in_profile(const struct profile_file *f, const char *profile, const char *k
     return value != nullptr ? value : find(f, "", profile, key, nullptr);
 }
 
-/* Return the first argument that is neither NULL nor empty, or NULL if there is none. */
+/* Return the first argument that is neither nullptr nor empty, or nullptr if there is none. */
 static const char *
 either(const char *first, const char *second)
 {

@@ -44,7 +44,7 @@ const char *aws_getenv(const char *name);
  * \brief Read the credentials file and the config file
  *
  * \param[in]  credentials_path  the only file to read; it may contain both kinds of section.
- *                               NULL: read the files that AWS_SHARED_CREDENTIALS_FILE and
+ *                               nullptr: read the files that AWS_SHARED_CREDENTIALS_FILE and
  *                               AWS_CONFIG_FILE name, or the files in ~/.aws
  * \param[out] ret               must be zeroed; free with profile_files_done(), even on failure
  *
@@ -64,7 +64,7 @@ bool profile_exists(const struct profile_files *f, const char *profile);
  * A value in the credentials file is preferred to a value in the config file. Within a file, a
  * value in [profile NAME] is preferred to a value in [NAME].
  *
- * \return a string that belongs to \p f; NULL when the profile does not have the key, or its value
+ * \return a string that belongs to \p f; nullptr when the profile does not have the key, or its value
  *         is empty
  */
 const char *profile_value(const struct profile_files *f, const char *profile, const char *key);
@@ -86,7 +86,7 @@ unsigned profile_line_with_keys(const struct profile_files *f, const char *profi
  *
  * \param[in] service  the key to look up in that section, e.g. "route_53" (case is ignored)
  *
- * \return a string that belongs to \p f; NULL when the profile sets no URL for the service
+ * \return a string that belongs to \p f; nullptr when the profile sets no URL for the service
  *
  * Source: AWS SDKs and Tools Reference Guide, "Service-specific endpoints".
  */

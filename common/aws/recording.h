@@ -11,7 +11,7 @@ constexpr int RECORDING_WAIT_MS = 2000; /* time that one action may spend on all
 
 /* The state of one action's recordings. All sessions of the action share it. */
 struct recorder {
-    const char *dir; /* the parameter record_dir; NULL or "": nothing is recorded */
+    const char *dir; /* the parameter record_dir; nullptr or "": nothing is recorded */
     uint64_t spent_ms;
 };
 
@@ -28,9 +28,9 @@ struct recorded_request {
  *
  * The name of the file is ACTION-STATUS-HASH.http, so equal recordings are stored once. The
  * function takes at most a tenth of the time that is left until \p d. After a failure it logs a
- * warning and sets r->dir to NULL.
+ * warning and sets r->dir to nullptr.
  *
- * \param[in,out] r  may be NULL
+ * \param[in,out] r  may be nullptr
  */
 void recording_write(struct recorder *r, const struct recorded_request *c,
                      const struct http_answer *answer, struct deadline d);

@@ -17,10 +17,10 @@ struct aws_roles {
     size_t n;
 };
 
-/*! \brief Add "ARN" or "REGION=ARN". Returns NULL, or for a wrong item what is allowed. */
+/*! \brief Add "ARN" or "REGION=ARN". Returns nullptr, or for a wrong item what is allowed. */
 const char *aws_roles_add(struct aws_roles *roles, const char *item);
 
-/*! \brief Return a region's role ARN, or NULL if it has none. The result points into \p roles. */
+/*! \brief Return a region's role ARN, or nullptr. The result points into \p roles. */
 const char *aws_role_of(const struct aws_roles *roles, const char *region);
 
 #endif

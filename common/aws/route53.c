@@ -68,13 +68,13 @@ struct listing {
     const char *action;
     const char *items;     /* element of the answer that contains the items */
     const char *next_name; /* element that gives the name at which the next page starts */
-    /* Append the query string for the next page. `last` is the previous answer, or NULL. */
+    /* Append the query string for the next page. `last` is the previous answer, or nullptr. */
     void (*add_query)(struct buf *path, const char *name, const struct xml_node *last);
     int (*add_item)(const struct xml_node *item, void *ret);
 };
 
 /*
- * Add a query parameter, unless its value is NULL or empty. Callers must add the parameters sorted
+ * Add a query parameter, unless its value is nullptr or empty. Callers must add the parameters sorted
  * by name, because the signature requires this order.
  */
 static void

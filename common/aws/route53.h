@@ -8,7 +8,7 @@
 
 /*
  * The Route 53 API, version 2013-04-01. Each function wraps one API action and stores the result in
- * a struct. The parameter `e` must not be NULL, and is written only on failure. All DNS names are
+ * a struct. The parameter `e` must not be nullptr, and is written only on failure. All DNS names are
  * in canonical form (dns_name.h).
  *
  * All agents of a node together make at most three calls per second on average, because the quota
@@ -69,7 +69,7 @@ int route53_get_zone(struct aws_session *s, const char *id, const char *vpc_id,
  */
 struct route53_set {
     char type[16];        /* record type: "A", "AAAA", "CNAME" ... */
-    char *set_identifier; /* NULL for a simple record, which has no routing policy */
+    char *set_identifier; /* nullptr for a simple record, which has no routing policy */
     bool has_values;      /* false if the set is an alias or belongs to a traffic policy */
     uint64_t ttl_s;
     /* The first ADDR_LIST_MAX values; a value that is not an IP address has family 0. */
@@ -107,8 +107,8 @@ int route53_list_sets(struct aws_session *s, const char *zone_id, const char *na
  * the other elements of the old one, such as its weight. All pointers refer to caller-owned memory.
  */
 struct route53_change {
-    const struct route53_set *old; /* the old set as read, or NULL to only create a set */
-    const char *type; /* type of the new set, "A" or "AAAA"; used only when `old` is NULL */
+    const struct route53_set *old; /* the old set as read, or nullptr to only create a set */
+    const char *type; /* type of the new set, "A" or "AAAA"; used only when `old` is nullptr */
     const struct addr *values; /* values of the new set */
     size_t n_values;           /* number of new values, or 0 to only delete the old set */
     uint64_t ttl_s;            /* TTL of the new set */

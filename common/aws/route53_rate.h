@@ -11,7 +11,7 @@
  * The agents coordinate through a file in the state directory. If that file cannot be used or stays
  * locked, the function returns 0 at once.
  *
- * \param[in] cache  the node's state directory, or NULL for no rate limit
+ * \param[in] cache  the node's state directory, or nullptr for no rate limit
  *
  * \return 0 when the call may be sent; -ERR_DEADLINE, without waiting, if the wait would last
  *         beyond the deadline; -ERR_CANCELLED

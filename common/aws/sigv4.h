@@ -30,10 +30,10 @@ struct aws_credentials {
  *
  * The strings must be printable ASCII without blanks, because they are sent in HTTP header lines.
  *
- * \param[in]  token  session token; NULL or "" for long-term keys
+ * \param[in]  token  session token; nullptr or "" for long-term keys
  * \param[out] c      untouched on failure
  *
- * \return 0; -ERR_MALFORMED when the key id or the secret is NULL or empty, or a string contains an
+ * \return 0; -ERR_MALFORMED when the key id or the secret is nullptr or empty, or a string contains an
  *         invalid character; -ERR_TOO_BIG when a string is longer than AWS_SECRET_MAX
  */
 int aws_credentials_set(struct aws_credentials *c, const char *key_id, const char *secret,
@@ -51,8 +51,8 @@ struct sigv4_request {
      * no "." or "..". The query string is optional, and sorted by name.
      */
     const char *target;
-    const char *content_type; /* value of the Content-Type header, or NULL to omit it */
-    const char *body;         /* may be NULL when body_len is 0 */
+    const char *content_type; /* value of the Content-Type header, or nullptr to omit it */
+    const char *body;         /* may be nullptr when body_len is 0 */
     size_t body_len;
     const char *service; /* signing name of the service, e.g. "ec2" */
     const char *region;  /* signing region */

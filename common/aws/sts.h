@@ -6,10 +6,10 @@
 
 /*
  * The API of the Security Token Service (STS), version 2011-06-15. The parameter `e` must not be
- * NULL.
+ * nullptr.
  */
 
-/* A role to assume. The caller owns the strings; optional ones may be NULL. */
+/* A role to assume. The caller owns the strings; optional ones may be nullptr. */
 struct sts_role {
     const char *role_arn;
     /*
@@ -18,9 +18,9 @@ struct sts_role {
      */
     const char *session_name;
     const char *external_id; /* optional */
-    /* Lifetime of the credentials in seconds, e.g. "3600". If NULL, STS uses its default. */
+    /* Lifetime of the credentials in seconds, e.g. "3600". If nullptr, STS uses its default. */
     const char *duration_s;
-    /* Token for AssumeRoleWithWebIdentity, an unsigned call. If NULL, AssumeRole is used. */
+    /* Token for AssumeRoleWithWebIdentity, an unsigned call. If nullptr, AssumeRole is used. */
     const char *web_identity_token;
 };
 
@@ -28,7 +28,7 @@ struct sts_role {
  * \brief Get credentials of a role with AssumeRole or AssumeRoleWithWebIdentity
  *
  * \param[in]  s     session that provides the region and endpoints; its credentials are not used
- * \param[in]  base  credentials that sign the call; NULL when \p role has a web identity token
+ * \param[in]  base  credentials that sign the call; nullptr when \p role has a web identity token
  * \param[out] ret   receives the role's credentials, and may be the same as \p base; untouched on
  *                   failure
  *

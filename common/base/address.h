@@ -67,7 +67,7 @@ const char *addr_cidr_text(const struct addr *a, char out[ADDR_TEXT_MAX]);
 /*!
  * \brief Explain why other hosts cannot send packets to an address
  *
- * \return a static text such as "a loopback address"; NULL for an ordinary address
+ * \return a static text such as "a loopback address"; nullptr for an ordinary address
  *
  * Source: RFC 6890, "Special-Purpose IP Address Registries".
  */

@@ -6,7 +6,7 @@
 
 /*
  * Arrays that grow by one item at a time. An array consists of a pointer to the first item and the
- * number of items. The pointer is NULL while the array is empty. free() frees the array.
+ * number of items. The pointer is nullptr while the array is empty. free() frees the array.
  */
 
 /*!

@@ -6,14 +6,14 @@
 
 /*
  * A byte buffer that grows up to a fixed maximum. A NUL always follows the content, so `data` is a
- * C string, unless `data` is NULL or the content itself contains a NUL. The memory of a secret
+ * C string, unless `data` is nullptr or the content itself contains a NUL. The memory of a secret
  * buffer is wiped before it is freed.
  *
  * Once the buffer has overflowed, every further attempt to append fails too. A caller that appends
  * several times therefore needs to check only the last result, or the flag `overflowed`.
  */
 struct buf {
-    char *data; /* NULL until something is added */
+    char *data; /* nullptr until something is added */
     size_t len;
     size_t cap;
     size_t max; /* maximum length of the content in bytes, without the NUL after the content */
@@ -34,7 +34,7 @@ int buf_add(struct buf *b, const void *data, size_t len);
 /*! \brief Append a C string. Returns the same as buf_add(). */
 int buf_adds(struct buf *b, const char *s);
 
-/*! \brief Append the strings of an array that ends with NULL. Returns the same as buf_add(). */
+/*! \brief Append the strings of an array that ends with nullptr. Returns the same as buf_add(). */
 int buf_cat(struct buf *b, const char *const *strings);
 
 /* Append several strings. Unlike buf_addf(), this macro leaves no copy of a secret in memory. */

@@ -20,7 +20,7 @@ bool config_read_files(const char *dir, const char *pattern, struct buf *ret);
  *
  * The name of a comment begins with '#'. The value loses its quotes.
  *
- * \return the name; NULL after the last line
+ * \return the name; nullptr after the last line
  */
 const char *config_next_setting(char **lines, const char *separators, const char **ret_value);
 

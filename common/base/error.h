@@ -117,7 +117,7 @@ const char *err_text(int code);
  *
  * The text is converted to one line of printable ASCII.
  *
- * \param[out] e     may be NULL; all members except `code` and `text` are cleared
+ * \param[out] e     may be nullptr; all members except `code` and `text` are cleared
  * \param[in]  code  ERR_x, positive
  *
  * \return -code, so that a function can end with `return err_set(e, ERR_CONNECT, ...)`
@@ -131,7 +131,7 @@ int err_of(struct err *e, int code);
  * \brief Say what the user can do about the error in \p e. Returns e->code
  *
  * If an exit reason is too long, the error's text is shortened first, to leave room for the advice.
- * Unlike in err_set(), \p e must not be NULL.
+ * Unlike in err_set(), \p e must not be nullptr.
  */
 int err_advise(struct err *e, const char *format, ...) OCF_PRINTF(2, 3);
 
@@ -145,7 +145,7 @@ int err_add_detail(struct err *e, const char *format, ...) OCF_PRINTF(2, 3);
 /*!
  * \brief Prepend a formatted string to the message in \p e, giving e.g. "rtb-1: text"
  *
- * \return e->code; -ERR_BUG if \p e is NULL
+ * \return e->code; -ERR_BUG if \p e is nullptr
  */
 int err_prefix(struct err *e, const char *format, ...) OCF_PRINTF(2, 3);
 

@@ -23,12 +23,12 @@ int json_parse(const char *text, size_t len, enum json_shape shape, struct json_
                struct err *e) OCF_MUST_CHECK;
 
 /*!
- * \brief Return element \p i of an array, or NULL if the array is too short. The array owns the
+ * \brief Return element \p i of an array, or nullptr if the array is too short. The array owns the
  *        element.
  */
 const struct json_object *json_at(const struct json_object *array, size_t i);
 
-/*! \brief Return the string value of \p key, or NULL if there is none. \p j owns the string. */
+/*! \brief Return the string value of \p key, or nullptr if there is none. \p j owns the string. */
 const char *json_string(const struct json_object *j, const char *key);
 
 /*! \brief Free an object, if any. Its strings are wiped first, as they may hold secrets. */

@@ -17,7 +17,7 @@ void json_add_key(struct buf *b, const char *key);
 /*! \brief Append a member. An empty text is null. */
 void json_add_text(struct buf *b, const char *key, const char *text);
 
-/*! \brief Open an object or an array. \p key is NULL inside an array. */
+/*! \brief Open an object or an array. \p key is nullptr inside an array. */
 void json_begin(struct buf *b, const char *key, const char *bracket);
 
 #endif

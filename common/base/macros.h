@@ -21,7 +21,7 @@ constexpr unsigned long long MS_PER_S = 1000;
 constexpr unsigned long long HOUR_MS = 3600 * MS_PER_S;
 constexpr unsigned long long DAY_MS = 24 * HOUR_MS;
 
-/* Take ownership of a pointer: return the value of `p`, and set `p` to NULL. */
+/* Take ownership of a pointer: return the value of `p`, and set `p` to nullptr. */
 #define OCF_STEAL(p)                                                                               \
     ({                                                                                             \
         typeof(p) *ocf_steal_from_ = &(p);                                                         \

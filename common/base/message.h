@@ -10,7 +10,7 @@ const char *message_advice(const struct err *e);
 /*! \brief Whether the advice of an error is a command to run. */
 bool message_has_command(const struct err *e);
 
-/*! \brief Write "PREFIX: CAUSE" without the advice. \p prefix may be NULL. */
+/*! \brief Write "PREFIX: CAUSE" without the advice. \p prefix may be nullptr. */
 void message_cause(const char *prefix, const struct err *e, char *out, size_t size);
 
 constexpr int EXIT_REASON_MAX = 128; /* longest exit reason that Pacemaker keeps, in characters */
@@ -37,7 +37,7 @@ void message_shorten(const char *what, const char *advice, char *out, size_t siz
  *
  * If the message is too long, the request id is left out, and message_shorten() does the rest.
  *
- * \param[in] prefix  the first words, such as "clients not served"; may be NULL
+ * \param[in] prefix  the first words, such as "clients not served"; may be nullptr
  */
 void message_line(const char *prefix, const struct err *e, char *out, size_t size);
 

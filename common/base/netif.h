@@ -53,7 +53,7 @@ struct netif_hit {
  * An IPv6 address that failed duplicate address detection, or is still tentative, counts as absent.
  *
  * \param[in]  index  the link to search; 0: all links
- * \param[out] ret    may be NULL; unchanged if the address is absent
+ * \param[out] ret    may be nullptr; unchanged if the address is absent
  *
  * \return 1: present; 0: absent; -ERR_SYSTEM
  */
@@ -66,7 +66,7 @@ int netif_has_addr(const struct addr *a, int index, struct netif_hit *ret,
  * An IPv6 address is added without duplicate address detection. It is marked as deprecated, so that
  * the node does not choose it as the source address of its own connections.
  *
- * \param[in] label  the complete IPv4 label, such as "eth0:vip"; NULL: none
+ * \param[in] label  the complete IPv4 label, such as "eth0:vip"; nullptr: none
  *
  * \return 0, even if the link already has the address; -ERR_SYSTEM
  */

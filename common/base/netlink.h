@@ -44,10 +44,10 @@ void netlink_init(struct netlink *n, uint16_t type, uint16_t flags, const void *
  */
 int netlink_send(struct netlink *n) OCF_MUST_CHECK;
 
-/*! \brief Go to the next message of the answer, and return its payload, or NULL at the end. */
+/*! \brief Go to the next message of the answer, and return its payload, or nullptr at the end. */
 const void *netlink_next(struct netlink *n);
 
-/*! \brief Return an attribute of the current message, or NULL if it is absent or malformed. */
+/*! \brief Return an attribute of the current message, or nullptr if it is absent or malformed. */
 const struct nlattr *netlink_attr(struct netlink *n, uint16_t type, enum mnl_attr_data_type kind);
 
 /*! \brief Return the interface index in an attribute of the current message, or 0 if absent. */

@@ -9,7 +9,7 @@
 #include <time.h>
 
 /*
- * Parse the decimal digits at the start of a text, and return the rest of the text. Returns NULL if
+ * Parse the decimal digits at the start of a text, and return the rest of the text. Returns nullptr if
  * there are no digits or if the number exceeds 64 bits.
  */
 static const char *

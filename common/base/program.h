@@ -12,10 +12,10 @@
  * The program's stdin is /dev/null. The program is killed at the deadline, or if this process is
  * asked to terminate.
  *
- * \param[in]     argv         the program (looked up in PATH) and its arguments; NULL-terminated
- * \param[in]     environment  the program's environment, or NULL to inherit ours
+ * \param[in]     argv         the program (looked up in PATH) and its arguments; null-terminated
+ * \param[in]     environment  the program's environment, or nullptr to inherit ours
  * \param[in]     d            must use clock_system
- * \param[in,out] output       receives the program's output, truncated to fit; may be NULL
+ * \param[in,out] output       receives the program's output, truncated to fit; may be nullptr
  *
  * \return the exit code; -ERR_SYSTEM if the program cannot be run or was ended by a signal;
  *         -ERR_TIMEOUT; -ERR_CANCELLED
@@ -28,7 +28,7 @@ int program_run(const char *const argv[], const char *const environment[], struc
  *
  * At the deadline its children are killed too. If it ends in time, they may go on.
  *
- * \param[in,out] output  must not be NULL
+ * \param[in,out] output  must not be nullptr
  */
 int program_feed(const char *const argv[], const char *input, struct deadline d, struct buf *output,
                  struct err *e) OCF_MUST_CHECK;

@@ -13,7 +13,7 @@
 #include <stdio.h>
 
 /*
- * Do what "ip route get TO from SOURCE" does. `source` may be NULL. *ret is the index of the
+ * Do what "ip route get TO from SOURCE" does. `source` may be nullptr. *ret is the index of the
  * interface, or 0 if no route leads out of this host. Returns 0 or an errno.
  */
 static int

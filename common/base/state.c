@@ -103,7 +103,7 @@ state_has_start_records(const struct cache *c)
     return c->dir_fd >= 0 && c->records_starts && faccessat(c->dir_fd, ".", W_OK, 0) == 0;
 }
 
-/* Report an errno for the directory, or for its file `name`. `e` may be NULL. */
+/* Report an errno for the directory, or for its file `name`. `e` may be nullptr. */
 static int
 fail(const struct cache *c, const char *verb, const char *name, int error, struct err *e)
 {

@@ -90,7 +90,7 @@ struct cache {
  * must already exist. If the state directory is a symbolic link, belongs to another user or is
  * writable by other users, it is rejected and dir_fd is set to -1.
  *
- * \param[in] rsctmp  value of HA_RSCTMP, or NULL or "" for the default
+ * \param[in] rsctmp  value of HA_RSCTMP, or nullptr or "" for the default
  */
 void cache_open(struct cache *c, const char *rsctmp);
 

@@ -20,7 +20,7 @@ char *text_trim(char *text);
 /*!
  * \brief Find the part of a URL that is safe to show in messages: the part after "user:password@"
  *
- * \return NULL when the URL has no user and password
+ * \return nullptr when the URL has no user and password
  */
 const char *text_after_userinfo(const char *url);
 

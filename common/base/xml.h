@@ -35,47 +35,47 @@ size_t xml_nodes(const char *text, size_t len);
 int xml_parse(const char *text, size_t len, struct xml_document **ret,
               struct err *e) OCF_MUST_CHECK;
 
-/*! \brief Free a document, if any, and set the pointer to NULL. */
+/*! \brief Free a document, if any, and set the pointer to nullptr. */
 void xml_done(struct xml_document **x);
 
 /*! \brief Overwrite all text. If the document holds a secret, call this before xml_done(). */
 void xml_wipe(struct xml_document *x);
 
 /*!
- * \brief The root element; NULL if its name is not \p name. If \p name is NULL, any name will do.
+ * \brief The root element; nullptr if its name is not \p name. The name nullptr stands for any.
  */
 const struct xml_node *xml_root(const struct xml_document *x, const char *name);
 
-/*! \brief Return the first element at a path such as "a/b/c", or NULL if there is none. */
+/*! \brief Return the first element at a path such as "a/b/c", or nullptr if there is none. */
 const struct xml_node *xml_find(const struct xml_node *n, const char *path);
 
-/*! \brief Returns the first child element of \p n, or NULL if there is none. */
+/*! \brief Returns the first child element of \p n, or nullptr if there is none. */
 const struct xml_node *xml_first(const struct xml_node *n);
 
-/*! \brief Returns the next sibling element of \p n, or NULL if there is none. */
+/*! \brief Returns the next sibling element of \p n, or nullptr if there is none. */
 const struct xml_node *xml_next(const struct xml_node *n);
 
 /*! \brief The name of an element, without its namespace. */
 const char *xml_name(const struct xml_node *n);
 
 /*!
- * \brief The text of the element at \p path below \p n; NULL: there is no such element
+ * \brief The text of the element at \p path below \p n; nullptr: there is no such element
  *
  * The text is "" if the element is empty or contains other elements. Text between these other
  * elements is ignored.
  */
 const char *xml_text(const struct xml_node *n, const char *path);
 
-/*! \brief Copy the result of xml_text() to \p ret, truncating if needed. NULL is copied as "". */
+/*! \brief Copy the result of xml_text() to \p ret, truncating if needed; "" for nullptr. */
 void xml_copy(const struct xml_node *n, const char *path, char *ret, size_t size);
 
-/*! \brief Return the value of an attribute that has no namespace, or NULL if it is absent. */
+/*! \brief Return the value of an attribute that has no namespace, or nullptr if it is absent. */
 const char *xml_attribute(const struct xml_node *n, const char *name);
 
-/*! \brief Return the name of attribute number \p i, or NULL if the element has no more. */
+/*! \brief Return the name of attribute number \p i, or nullptr if the element has no more. */
 const char *xml_attribute_name(const struct xml_node *n, size_t i);
 
-/*! \brief Return the parent element, or NULL for the root. */
+/*! \brief Return the parent element, or nullptr for the root. */
 const struct xml_node *xml_parent(const struct xml_node *n);
 
 /*! \brief Check whether the text of the element at \p path equals \p text. */
@@ -87,9 +87,9 @@ bool xml_is(const struct xml_node *n, const char *path, const char *text);
  * The function works only on documents without XML namespaces, such as Pacemaker's. Arguments are
  * not escaped, so an argument inside quotes must not contain the quote character.
  *
- * \param[in] n  the element at which a relative path begins; NULL: nothing is found
+ * \param[in] n  the element at which a relative path begins; nullptr: nothing is found
  *
- * \return the elements in document order, as a NULL-terminated array; free with free()
+ * \return the elements in document order, as a null-terminated array; free with free()
  */
 const struct xml_node **xml_select_all(const struct xml_node *n, const char *format, ...)
     OCF_PRINTF(2, 3);
@@ -97,7 +97,7 @@ const struct xml_node **xml_select_all(const struct xml_node *n, const char *for
 /*! \brief Free a result of xml_select_all(), and return its first element. */
 const struct xml_node *xml_take_first(const struct xml_node **all);
 
-/* The first element that xml_select_all() finds; NULL: there is none. */
+/* The first element that xml_select_all() finds; nullptr: there is none. */
 #define xml_select(n, ...) xml_take_first(xml_select_all((n), __VA_ARGS__))
 
 /* --- checking files that people have written --- */
@@ -119,14 +119,14 @@ struct xml_document *xml_duplicate(const struct xml_node *n) __attribute__((retu
 /*! \brief Append an empty child element, and return it. */
 const struct xml_node *xml_add_element(const struct xml_node *parent, const char *name);
 
-/*! \brief Insert a copy of \p n before a child of \p parent, or last for NULL. Returns the copy. */
+/*! \brief Insert a copy of \p n before a child of \p parent (nullptr: last), and return it. */
 const struct xml_node *xml_insert_copy(const struct xml_node *parent, const struct xml_node *before,
                                        const struct xml_node *n);
 
 /*! \brief Remove and free an element with its content. */
 void xml_remove(const struct xml_node *n);
 
-/*! \brief Set an attribute. Does nothing if \p n is NULL. */
+/*! \brief Set an attribute. Does nothing if \p n is nullptr. */
 void xml_set_attribute(const struct xml_node *n, const char *name, const char *value);
 
 /*! \brief Append an element with its content as XML. Returns the same as buf_add(). */

@@ -264,7 +264,7 @@ ask_smb(struct talk *t)
     }
 }
 
-/* The procedure NULL of NFS 4, which needs a free thread of the server. Source: RFC 5531. */
+/* The procedure nullptr of NFS 4, which needs a free thread of the server. Source: RFC 5531. */
 static void
 ask_nfs(struct talk *t)
 {

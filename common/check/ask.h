@@ -26,7 +26,7 @@ struct question {
     enum protocol protocol;
     struct addr address;
     uint16_t port;
-    const char *url;   /* for HTTP; NULL asks for "/". Its query is not sent. */
+    const char *url;   /* for HTTP; nullptr asks for "/". Its query is not sent. */
     bool avoids_login; /* for PostgreSQL: ask only what comes before a login */
 };
 
@@ -39,7 +39,7 @@ struct answer {
 /*! \brief Ask once. \p d must use clock_system. */
 struct answer ask_service(const struct question *q, struct deadline d);
 
-/*! \brief Whether a question asks for less than \p url, which may be NULL. */
+/*! \brief Whether a question asks for less than \p url, which may be nullptr. */
 bool ask_omits_query(const char *url);
 
 /*! \brief Only connect. The result of a connection is ASK_NO_REPLY. */

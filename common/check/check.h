@@ -23,7 +23,7 @@ void cluster_settings_check(const struct cib *c, const struct quorum *quorum, st
 /*!
  * \brief Check the defaults, operations and location constraints of a primitive
  *
- * \param[in] resource  NULL checks only the defaults
+ * \param[in] resource  nullptr checks only the defaults
  */
 void resource_settings_check(const struct cib *c, const struct xml_node *resource,
                              struct findings *ret);

@@ -26,7 +26,7 @@ check_time(const struct cib *c, const struct xml_node *device, struct findings *
     }
 }
 
-/* Return the first enabled device that fences a node, or NULL. Pacemaker tries that one first. */
+/* Return the first enabled device that fences a node, or nullptr. Pacemaker tries it first. */
 static const struct xml_node *
 device_for(const struct cib *c, const struct xml_node *const *devices, const char *node)
 {

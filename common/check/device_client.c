@@ -11,7 +11,7 @@
 constexpr int SECRET_MAX = 4096;
 #define SECRETS "/var/lib/pacemaker/lrm/secrets"
 
-/* Return a parameter, or NULL if it is unset. Source: cibsecret(8). */
+/* Return a parameter, or nullptr if it is unset. Source: cibsecret(8). */
 static const char *
 parameter(struct device_client *c, const char *name)
 {

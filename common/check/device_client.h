@@ -8,7 +8,7 @@
 /* A client with the credentials, the endpoint and the proxy of a fence device for EC2. */
 struct device_client {
     const struct xml_node *device;
-    const char *region;  /* of the instances that it fences; NULL for this node's region */
+    const char *region;  /* of the instances that it fences; nullptr for this node's region */
     bool is_outside_ec2; /* this node may have no metadata service */
     struct aws_options options;
     struct aws_client client;

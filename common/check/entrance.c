@@ -39,7 +39,7 @@ protocol_of(const char *name)
     return PROTOCOL_UNKNOWN;
 }
 
-/* Return 0 for NULL, and for a text that is not one TCP port. */
+/* Return 0 for nullptr, and for a text that is not one TCP port. */
 static uint16_t
 port_of(const char *text)
 {

@@ -28,7 +28,7 @@ struct entrance {
     enum protocol protocol;
     uint16_t port;    /* 0 if it is unknown */
     bool is_declared; /* the user has given the port; otherwise it is derived from a member */
-    const char *url;  /* the user's check_url if it is for this port, else NULL */
+    const char *url;  /* the user's check_url if it is for this port, else nullptr */
     const struct xml_node *server; /* the member that answers */
     uint16_t server_port;          /* the port that this member must open itself, or 0 */
     /* An address or a DNS name; "" if clients come to the node's own address through AWS. */

@@ -190,7 +190,7 @@ try_start(struct trial *t, const struct cluster_node *node, const struct xml_nod
 
 /* What a fence device for EC2 finds for a node. */
 struct lookup {
-    const struct xml_node *device; /* NULL if the node has no such device */
+    const struct xml_node *device; /* nullptr if the node has no such device */
     char plug[AWS_ID_MAX];
     bool is_decided;  /* false if the device's search could not be made */
     struct err error; /* why not */
@@ -524,7 +524,7 @@ find_instances(struct trial *t, struct err *e)
 /* --- the result ----------------------------------------------------------------------------- */
 
 /*
- * Show the finding `f` of a node in its attribute, or remove that for NULL. Returns false if that
+ * Show the finding `f` of a node in its attribute, or remove that for nullptr. Returns false if that
  * must be repeated.
  */
 static bool

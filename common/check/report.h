@@ -51,7 +51,7 @@ struct report_part {
 
 /* A zeroed struct is an empty report. */
 struct report {
-    char *node;       /* NULL in a node's own copy */
+    char *node;       /* nullptr in a node's own copy */
     uint64_t request; /* the last request of `ocf-aws check` that it has begun to answer */
     struct report_part *parts;
     size_t n;
@@ -61,10 +61,10 @@ void report_done(struct report *r);
 
 #define OCF_REPORT OCF_CLEANUP(report_done)
 
-/*! \brief Find a part. Returns NULL if there is none, or if \p r is NULL. */
+/*! \brief Find a part. Returns nullptr if there is none, or if \p r is nullptr. */
 struct report_part *report_find(const struct report *r, enum part_kind kind, const char *resource);
 
-/*! \brief Find a fact in a part, which may be NULL. The name NULL stands for any. */
+/*! \brief Find a fact in a part, which may be nullptr. The name nullptr stands for any. */
 const struct finding *report_fact(const struct report_part *p, const char *kind, const char *name);
 
 /*! \brief Append a part without a result. It is valid until the report changes. */

@@ -21,7 +21,7 @@ constexpr int START_MIN_S = 30;
 
 /* --- meta attributes -------------------------------------------------------------------------- */
 
-/* Return the resource, group or clone that sets a meta attribute itself, or NULL. */
+/* Return the resource, group or clone that sets a meta attribute itself, or nullptr. */
 static const struct xml_node *
 setter_of(const struct xml_node *resource, const char *name)
 {
@@ -185,7 +185,7 @@ struct placed {
     const struct cib *cib;
     const struct xml_node *resource;
     const struct xml_node *top;
-    const struct xml_node **locations; /* constraints on any part of `top`, NULL-terminated */
+    const struct xml_node **locations; /* constraints on any part of `top`, null-terminated */
 };
 
 static int

@@ -48,7 +48,7 @@ struct senders {
     size_t n;
 };
 
-/*! \brief Return a parameter of instance-health, or NULL if it is unset or empty. */
+/*! \brief Return a parameter of instance-health, or nullptr if it is unset or empty. */
 const char *notify_setting(const struct cib *c, const char *name);
 
 /*! \brief Whether a cluster has any receiver. */
@@ -71,7 +71,7 @@ void senders_add(struct senders *list, const char *node, const char *value);
 int senders_read(enum receiver r, struct deadline d, struct senders *ret,
                  struct err *e) OCF_MUST_CHECK;
 
-/*! \brief Return the sender of a node, or NULL. */
+/*! \brief Return the sender of a node, or nullptr. */
 const struct sender *senders_find(const struct senders *list, const char *node);
 
 /*! \brief Add the problems of the senders, or the finding that there is no sender. */

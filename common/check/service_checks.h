@@ -81,7 +81,7 @@ void self_test_run(const struct service_check *x, const struct xml_node *resourc
 void nginx_list_facts(const struct service_check *x, const char *resource,
                       const char *configuration, struct findings *ret);
 
-/*! \brief Return the directory of a file system that moves with a service and has \p path, or NULL.
+/*! \brief Return the directory of a service's moving file system that has \p path, or nullptr.
  */
 const char *service_moving_directory(const struct cib *c, const char *path);
 

@@ -25,10 +25,10 @@ struct variable {
 
 struct scan {
     struct start_paths *list;
-    const char *script; /* $0, or NULL for a command line */
+    const char *script; /* $0, or nullptr for a command line */
     struct variable *variables;
     size_t n_variables;
-    char *directory; /* of the last `cd`, or NULL */
+    char *directory; /* of the last `cd`, or nullptr */
     bool is_command; /* the next word is one */
     bool is_first;   /* of the whole command line */
     enum { ARGUMENTS, CD, CREATES, SOURCES } command;

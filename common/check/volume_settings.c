@@ -90,7 +90,7 @@ checked_directory(const struct cib *c, const struct xml_node *check)
     return resource_parameter(c, check, is_bind_mount(c, check) ? "device" : "directory", "");
 }
 
-/* Return the part of `path` below `directory`, without leading slashes; NULL if it is elsewhere. */
+/* Return the part of `path` below `directory`, without leading slashes; nullptr if outside. */
 static const char *
 below(const char *path, const char *directory)
 {

@@ -126,7 +126,7 @@ check_timeouts(const struct cib *c, const struct watchdog_node *n, uint64_t firs
 
 /* --- fencing levels --------------------------------------------------------------------------- */
 
-/* Return a later level for the same nodes as a level with the device, or NULL if there is none. */
+/* Return a later level for the same nodes as a level with the device, or nullptr. */
 static const struct xml_node *
 level_after(const struct cib *c, const char *device)
 {

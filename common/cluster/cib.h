@@ -22,7 +22,7 @@ struct deadline cib_deadline(struct deadline action);
 /*!
  * \brief Run a program that queries the cluster, until cib_deadline() of \p d at the latest
  *
- * \param[in]     argv    the program and its arguments; ends with NULL
+ * \param[in]     argv    the program and its arguments; ends with nullptr
  * \param[in,out] output  the program's output is appended, even if the program fails
  *
  * \return 0; -ERR_SYSTEM if the exit code is not 0; other errors as program_run()
@@ -54,10 +54,10 @@ int cib_ask_xml(const char *const argv[], struct deadline d, struct xml_document
 struct cib {
     struct xml_document *document;
     const struct xml_node *root;   /* <configuration> */
-    const struct xml_node *status; /* NULL if only the configuration was read */
+    const struct xml_node *status; /* nullptr if only the configuration was read */
     const struct xml_node *resources;
     const struct xml_node *nodes;
-    const struct xml_node **devices; /* NULL-terminated array of the fence devices */
+    const struct xml_node **devices; /* null-terminated array of the fence devices */
 };
 
 /*!
@@ -93,20 +93,20 @@ bool cib_is(const struct xml_node *n, const char *name, const char *value);
 /*!
  * \brief Find the value of an <nvpair> in the attribute sets of an element
  *
- * \param[in] n          an element such as <primitive>; may be NULL
+ * \param[in] n          an element such as <primitive>; may be nullptr
  * \param[in] set_name   name of the sets, such as "meta_attributes"
- * \param[in] otherwise  the result if the setting does not exist; may be NULL
+ * \param[in] otherwise  the result if the setting does not exist; may be nullptr
  */
 const char *cib_setting(const struct xml_node *n, const char *set_name, const char *name,
                         const char *otherwise);
 
-/*! \brief Return a resource parameter or a node attribute, or NULL if it is unset or empty. */
+/*! \brief Return a resource parameter or a node attribute, or nullptr if it is unset or empty. */
 const char *cib_parameter(const struct xml_node *n, const char *name);
 
-/*! \brief Return the <nvpair> of a node's transient attribute, or NULL if there is none. */
+/*! \brief Return the <nvpair> of a node's transient attribute, or nullptr if there is none. */
 const struct xml_node *cib_transient(const struct cib *c, const char *node, const char *name);
 
-/*! \brief Return a transient attribute of a node, else the permanent one, else NULL. */
+/*! \brief Return a transient attribute of a node, else the permanent one, else nullptr. */
 const char *cib_node_attribute(const struct cib *c, const char *node, const char *name);
 
 /*! \brief Return an XML attribute as a number, or 0 if it is none. */
@@ -114,13 +114,13 @@ uint64_t cib_number(const struct xml_node *n, const char *name);
 
 constexpr int CIB_INFINITY = 1000000;
 
-/*! \brief Parse a score. NULL and any text that is no score count as 0. */
+/*! \brief Parse a score. nullptr and any text that is no score count as 0. */
 int cib_score(const char *text);
 
-/*! \brief Parse a Boolean. The result is \p otherwise for NULL and for any other text. */
+/*! \brief Parse a Boolean. The result is \p otherwise for nullptr and for any other text. */
 bool cib_boolean(const char *text, bool otherwise);
 
-/*! \brief Parse a duration. NULL and any text that is no duration count as 0. */
+/*! \brief Parse a duration. nullptr and any text that is no duration count as 0. */
 uint64_t cib_duration_ms(const char *text);
 
 /*!
@@ -129,7 +129,7 @@ uint64_t cib_duration_ms(const char *text);
  */
 uint64_t cib_time_ms(const char *text);
 
-/*! \brief Return the template of a resource, or NULL if it has none. */
+/*! \brief Return the template of a resource, or nullptr if it has none. */
 const struct xml_node *cib_template(const struct cib *c, const struct xml_node *resource);
 
 /*! \brief Return a cluster property, or \p otherwise if the property is not set. */

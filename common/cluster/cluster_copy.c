@@ -108,7 +108,7 @@ has_recorded_address(const struct cluster_node *n)
     return addr_is_among(&n->recorded_address, n->addresses, n->n_addresses);
 }
 
-/* `i` is the recorded instance, or NULL if EC2 does not show it. */
+/* `i` is the recorded instance, or nullptr if EC2 does not show it. */
 static enum copy_address
 address_of(const struct survey *s, const struct cluster_node *n,
            const struct ec2_listed_instance *i)

@@ -61,21 +61,21 @@ bool cluster_node_is_still_member(const struct cluster_node *node, struct deadli
 
 void cluster_nodes_done(struct cluster_nodes *c);
 
-/*! \brief Find a node by its name. Returns NULL if the cluster has no such node. */
+/*! \brief Find a node by its name. Returns nullptr if the cluster has no such node. */
 const struct cluster_node *cluster_nodes_find(const struct cluster_nodes *c, const char *name);
 
-/*! \brief Find a node by its recorded instance id. Returns NULL if there is none. */
+/*! \brief Find a node by its recorded instance id. Returns nullptr if there is none. */
 const struct cluster_node *cluster_nodes_find_instance(const struct cluster_nodes *c,
                                                        const char *instance);
 
-/*! \brief Find the node whose address or name this host has. Returns NULL if there is none. */
+/*! \brief Find the node whose address or name this host has. Returns nullptr if there is none. */
 const struct cluster_node *cluster_nodes_find_own(const struct cluster_nodes *c);
 
 /*! \brief Return the first Corosync address that is among \p items; else the family is 0. */
 struct addr cluster_node_address_among(const struct cluster_node *node, const struct addr *items,
                                        size_t n);
 
-/*! \brief Set `vpc_id` and `recorded_address` from a value of CLUSTER_NODE_VPC, or from NULL. */
+/*! \brief Set `vpc_id` and `recorded_address` from a value of CLUSTER_NODE_VPC, or from nullptr. */
 void cluster_node_set_place(struct cluster_node *node, const char *value);
 
 #endif

@@ -63,7 +63,7 @@ may_be_rival(const struct copy_node *n)
     return may_exist(n) && n->life != COPY_STOPPED && (n->presence == COPY_LEFT || !is_witness(n));
 }
 
-/* Return `found`, or if that is NULL, the first node that passes the test. */
+/* Return `found`, or if that is nullptr, the first node that passes the test. */
 static const struct copy_node *
 or_find(const struct copy_node *found, const struct copy_facts *f,
         bool (*test)(const struct copy_node *))

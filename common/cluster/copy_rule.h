@@ -78,7 +78,7 @@ struct copy_facts {
 
 struct copy_verdict {
     enum cluster_origin origin;
-    const struct copy_node *reason; /* one of the facts; NULL in the original */
+    const struct copy_node *reason; /* one of the facts; nullptr in the original */
 };
 
 enum copy_standing copy_standing_of(const struct copy_node *n);
@@ -89,7 +89,7 @@ struct copy_verdict copy_decide(const struct copy_facts *f);
 /*!
  * \brief In a copy, find a node whose recorded instance may serve clients beside it
  *
- * \return one of the facts, or NULL if it is safe to adopt the copy
+ * \return one of the facts, or nullptr if it is safe to adopt the copy
  */
 const struct copy_node *copy_find_rival(const struct copy_facts *f);
 

@@ -61,7 +61,7 @@ fence_device_has(const struct xml_node *device, const char *name, const char *va
     return found == nullptr || value == nullptr ? found == value : strcmp(found, value) == 0;
 }
 
-/* Return the longest time of a value such as "5s" or "n1:0;n2:5s", which may be NULL. */
+/* Return the longest time of a value such as "5s" or "n1:0;n2:5s", which may be nullptr. */
 static uint64_t
 longest_ms(const char *list)
 {

@@ -25,7 +25,7 @@ struct fence_entry {
     char value[AWS_ID_MAX]; /* empty if the entry has only a name */
 };
 
-/*! \brief Parse the next entry, and advance \p list, which may point to NULL. False at the end. */
+/*! \brief Parse the next entry and advance \p list, which may hold nullptr. False at the end. */
 bool fence_entry_next(const char **list, struct fence_entry *ret);
 
 /*!
@@ -36,7 +36,7 @@ bool fence_entry_next(const char **list, struct fence_entry *ret);
 bool fence_device_is_for(const struct xml_node *device, const char *node,
                          char ret_plug[AWS_ID_MAX]);
 
-/*! \brief Whether a parameter of a device has a value. NULL stands for a parameter that is unset.
+/*! \brief Whether a parameter of a device has a value. nullptr stands for an unset one.
  */
 bool fence_device_has(const struct xml_node *device, const char *name, const char *value);
 

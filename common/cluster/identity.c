@@ -52,7 +52,7 @@ is_in_recorded_vpc(const struct identity_facts *f, const struct identity_instanc
            (f->own_vpc[0] == '\0' || is_same_vpc(f->own_vpc, f->own_recorded_vpc));
 }
 
-/* The instances of the record and of the operator's names. NULL: EC2 lists none. */
+/* The instances of the record and of the operator's names. nullptr: EC2 lists none. */
 struct names {
     const struct identity_instance *recorded;
     const struct identity_instance *named; /* a living one, if there is one */
@@ -218,7 +218,7 @@ misses_address(const struct identity_facts *f, const struct identity_instance *i
     return !is_holder(i) && (had_address || (is_neighbour && !record_denies_address(f)));
 }
 
-/* Rules 4 and 5. Returns NULL if they accept no instance. */
+/* Rules 4 and 5. Returns nullptr if they accept no instance. */
 static const struct identity_instance *
 choose_by_name(const struct identity_facts *f)
 {

@@ -104,8 +104,8 @@ enum identity_verdict {
 /* The pointers refer to the facts. */
 struct identity {
     enum identity_verdict verdict;
-    const struct identity_instance *instance; /* NULL unless the node is found or gone */
-    const struct identity_instance *holder;   /* the holder by rules 1 and 2, or NULL */
+    const struct identity_instance *instance; /* nullptr unless the node is found or gone */
+    const struct identity_instance *holder;   /* the holder by rules 1 and 2, or nullptr */
     bool may_record; /* rule 7: while the node is a member, `holder` is the node */
 };
 

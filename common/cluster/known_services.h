@@ -37,13 +37,13 @@ struct known_service {
     struct known_parameter port; /* the name is "" if the agent has no such parameter */
 };
 
-/*! \brief Return the service of a primitive. That of an unknown agent is zeroed, not NULL. */
+/*! \brief Return the service of a primitive. That of an unknown agent is zeroed, not nullptr. */
 const struct known_service *known_service_of(const struct cib *c, const struct xml_node *resource);
 
-/*! \brief Return the service with a name. That of an unknown name is zeroed, not NULL. */
+/*! \brief Return the service with a name. That of an unknown name is zeroed, not nullptr. */
 const struct known_service *known_service_named(const char *name);
 
-/*! \brief Return the value of a parameter for a primitive, or NULL if it has none. */
+/*! \brief Return the value of a parameter for a primitive, or nullptr if it has none. */
 const char *known_value(const struct cib *c, const struct xml_node *resource,
                         const struct known_parameter *parameter);
 

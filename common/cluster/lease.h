@@ -47,7 +47,7 @@ struct lease {
     int end_fd;
 };
 
-/*! \brief Return the description of the holder at the time \p now_s, or NULL if there is none. */
+/*! \brief Return the description of the holder at the time \p now_s, or nullptr. */
 const char *lease_holder(const struct cib *c, uint64_t now_s);
 
 /*! \brief Remove what a dead holder has left, if \p c has any. A failure is only logged. */

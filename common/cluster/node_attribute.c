@@ -210,7 +210,7 @@ struct query {
     void *arg;
 };
 
-/* `format` is an option, or NULL. Returns the same as program_run(). */
+/* `format` is an option, or nullptr. Returns the same as program_run(). */
 static int
 run_query(const struct query *q, const char *format, struct buf *output, struct err *e)
 {

@@ -31,7 +31,7 @@ constexpr int NODE_DATA_MAX = 100000;
 int node_attribute_set_data(const char *name, const char *value, bool is_private, struct deadline d,
                             struct err *e) OCF_MUST_CHECK;
 
-/*! \brief As node_attribute_set_data(), for a private attribute of any node. NULL deletes it. */
+/*! \brief As node_attribute_set_data(), for a private attribute of any node. nullptr deletes it. */
 int node_attribute_set_private(const char *node, const char *name, const char *value,
                                struct deadline d, struct err *e) OCF_MUST_CHECK;
 
@@ -57,7 +57,7 @@ bool node_attribute_get(const char *name, struct deadline d,
  *
  * The attribute lasts until the node leaves the cluster.
  *
- * \param[in] value  the new value, which is converted to one line of printable ASCII; NULL deletes
+ * \param[in] value  the new value, which is converted to one line of printable ASCII; nullptr deletes
  *                   the attribute
  *
  * \return 0, or a negative code if Pacemaker's attrd_updater fails
@@ -83,7 +83,7 @@ void node_attribute_delete(const char *node, const char *name, struct deadline d
  * \brief Set a permanent attribute of any node. The attribute survives restarts of the node and of
  *        Pacemaker
  *
- * \param[in] value  the new value; NULL deletes the attribute
+ * \param[in] value  the new value; nullptr deletes the attribute
  */
 int node_attribute_set_permanent(const char *node, const char *name, const char *value,
                                  struct deadline d, struct err *e) OCF_MUST_CHECK;

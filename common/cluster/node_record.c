@@ -19,7 +19,7 @@ struct record {
     const char *instance;
     const char *vpc_id;
     struct addr address; /* the family is 0 if the instance has no Corosync address */
-    const char *region;  /* NULL if it is not known */
+    const char *region;  /* nullptr if it is not known */
 };
 
 static bool

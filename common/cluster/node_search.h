@@ -19,15 +19,15 @@ struct node_query {
     const char *region; /* that was searched */
 };
 
-/*! \brief Set up a query. \p plug may be NULL, and is ignored unless it is an instance id. */
+/*! \brief Set up a query. \p plug may be nullptr, and is ignored unless it is an instance id. */
 void node_query_init(struct node_query *q, const struct cluster_node *node, const char *plug);
 
 /* A search as a fence device makes it. The caller owns what the pointers refer to. */
 struct node_search {
     struct aws_session *session; /* for the region and the account of the device */
-    const char *tag;             /* the option `tag` of the device, or NULL */
+    const char *tag;             /* the option `tag` of the device, or nullptr */
     struct own_instance *own;    /* updated by each answer that lists this node */
-    const char *extra_id;        /* another instance to read, or NULL */
+    const char *extra_id;        /* another instance to read, or nullptr */
     uint64_t page_ms;            /* time limit for each request; 0: only the deadline */
 
     /* node_search_run() sets the following members. */

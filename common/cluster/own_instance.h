@@ -8,7 +8,7 @@
 
 /* The instance of this node, as far as it is known. A zeroed struct knows nothing. */
 struct own_instance {
-    const struct cluster_node *node; /* NULL if this host is no cluster node */
+    const struct cluster_node *node; /* nullptr if this host is no cluster node */
     char id[AWS_ID_MAX];
     char vpc_id[AWS_ID_MAX];
     char recorded_vpc[AWS_ID_MAX];
@@ -31,7 +31,7 @@ int own_instance_identify(struct aws_client *client, const struct cluster_nodes 
 /*!
  * \brief Get the instance id and the VPC without EC2, on a cluster node that may be outside EC2
  *
- * Waits only briefly for IMDS. The session stays NULL.
+ * Waits only briefly for IMDS. The session stays nullptr.
  */
 void own_instance_guess(struct aws_client *client, const struct cluster_nodes *nodes,
                         struct deadline d, struct own_instance *ret);

@@ -9,7 +9,7 @@
  * template, its group or clone, or the defaults. Rules in attribute sets are not evaluated.
  */
 
-/*! \brief Return all <primitive> elements at or below \p n; NULL-terminated, free with free(). */
+/*! \brief Return all <primitive> elements at or below \p n; null-terminated, free with free(). */
 const struct xml_node **resource_primitives(const struct xml_node *n);
 
 /*! \brief Find a resource of any kind. The number of a clone instance, ":1", is ignored. */
@@ -40,7 +40,7 @@ bool resource_is_promotable(const struct xml_node *resource);
 const char *resource_parameter(const struct cib *c, const struct xml_node *resource,
                                const char *name, const char *otherwise);
 
-/*! \brief Return a meta attribute, or NULL if it is not set. */
+/*! \brief Return a meta attribute, or nullptr if it is not set. */
 const char *resource_meta(const struct cib *c, const struct xml_node *resource, const char *name);
 
 /*! \brief Whether an operator has disabled a resource. */
@@ -54,10 +54,10 @@ bool resource_is_disabled(const struct cib *c, const struct xml_node *resource);
  */
 const char *resource_active_node(const struct xml_node *status, const char *id, bool is_promoted);
 
-/*! \brief Return the <op> elements for an action; NULL-terminated, free with free(). */
+/*! \brief Return the <op> elements for an action; null-terminated, free with free(). */
 const struct xml_node **resource_operations(const struct xml_node *resource, const char *action);
 
-/*! \brief Return a setting of an operation. \p op is NULL for an action that is not configured. */
+/*! \brief Return a setting of an operation. \p op is nullptr for an unconfigured action. */
 const char *resource_op_setting(const struct cib *c, const struct xml_node *op, const char *name,
                                 const char *otherwise);
 

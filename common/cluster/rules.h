@@ -11,13 +11,13 @@
  * Source: Pacemaker Explained, "Rules".
  */
 
-/*! \brief Return the <nvpair> elements in sets with a rule; NULL-terminated, free with free(). */
+/*! \brief Return the <nvpair> elements in sets with a rule; null-terminated, free with free(). */
 const struct xml_node **rules_ruled_parameters(const struct xml_node *resource);
 
 /*!
  * \brief Return the value that a parameter of a primitive has on a node; "" if it has none there
  *
- * \return NULL if that depends on a condition other than eq, ne, defined and not_defined
+ * \return nullptr if that depends on a condition other than eq, ne, defined and not_defined
  */
 const char *rules_parameter(const struct cib *c, const struct xml_node *resource, const char *node,
                             const char *name);

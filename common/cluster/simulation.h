@@ -34,14 +34,14 @@ void simulation_done(struct simulation *s);
  *
  * \param[in] state     `before` or `after`
  * \param[in] promoted  only a promoted instance counts
- * \param[in] node      NULL for any node
+ * \param[in] node      nullptr for any node
  *
- * \return the <resource> element, or NULL if there is none
+ * \return the <resource> element, or nullptr if there is none
  */
 const struct xml_node *simulation_instance(const struct xml_node *state, const char *resource,
                                            bool promoted, const char *node);
 
-/*! \brief Return the node of such an instance, or "" for NULL. */
+/*! \brief Return the node of such an instance, or "" for nullptr. */
 const char *simulation_node_of(const struct xml_node *instance);
 
 #endif

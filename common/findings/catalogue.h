@@ -57,10 +57,10 @@ struct finding_kind {
     const struct xml_node *entry;
 };
 
-/*! \brief Return the kind number \p i, or NULL after the last one. Static storage. */
+/*! \brief Return the kind number \p i, or nullptr after the last one. Static storage. */
 const struct finding_kind *catalogue_at(size_t i);
 
-/*! \brief Return the kind with this id, or NULL if there is none. Static storage. */
+/*! \brief Return the kind with this id, or nullptr if there is none. Static storage. */
 const struct finding_kind *catalogue_find(const char *id);
 
 /*! \brief Return the text of an element of the entry, such as "cause"; "" if there is none. */

@@ -32,7 +32,7 @@
 /*! \brief Add the finding for the fault of a monitor. */
 void faults_add(struct findings *list, enum clients clients, const struct err *e);
 
-/*! \brief Add the finding in the value of such an attribute. Returns NULL if it has none. */
+/*! \brief Add the finding in the value of such an attribute. Returns nullptr if it has none. */
 struct finding *faults_parse(struct findings *list, const char *value);
 
 #endif

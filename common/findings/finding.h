@@ -36,7 +36,7 @@ void findings_done(struct findings *list);
 /*!
  * \brief Add a finding. Use FINDING()
  *
- * \param[in] words  the id, then the name and the text of each value, then NULL
+ * \param[in] words  the id, then the name and the text of each value, then nullptr
  *
  * \return the finding; valid until the list changes
  */
@@ -55,7 +55,7 @@ const char *finding_number(uint64_t n, char ret[FINDING_NUMBER_MAX]);
 /*!
  * \brief Add the finding for an error that has no entry of its own; the class of the error decides
  *
- * \param[in] what  what was checked, such as "ec2:DescribeRouteTables"; may be NULL
+ * \param[in] what  what was checked, such as "ec2:DescribeRouteTables"; may be nullptr
  */
 struct finding *findings_add_error(struct findings *list, const char *what, const struct err *e)
     __attribute__((returns_nonnull));
@@ -71,10 +71,10 @@ bool finding_equals(const struct finding *one, const struct finding *other,
 /*! \brief Add copies of the findings of \p more that \p list does not have yet. */
 void findings_merge(struct findings *list, const struct findings *more);
 
-/*! \brief Set or replace a value. NULL stands for "". */
+/*! \brief Set or replace a value. nullptr stands for "". */
 void finding_set(struct finding *f, const char *name, const char *text);
 
-/*! \brief Set the values "error", "advice" and "command" from an error. \p what may be NULL. */
+/*! \brief Set the values "error", "advice" and "command" from an error. \p what may be nullptr. */
 void finding_set_error(struct finding *f, const char *what, const struct err *e);
 
 /*! \brief Return a value as a number, or 0 if it is none. */
@@ -93,7 +93,7 @@ bool finding_is(const struct finding *f, const char *id);
  */
 int finding_exit_code(const struct finding *f);
 
-/*! \brief Return the first finding with the highest exit code; NULL if all have 0. */
+/*! \brief Return the first finding with the highest exit code; nullptr if all have 0. */
 const struct finding *findings_worst_exit(const struct findings *list);
 
 /*! \brief Return the worst severity; SEVERITY_OK for an empty list. */

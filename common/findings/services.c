@@ -204,7 +204,7 @@ is_alone(const struct cib *c, const struct service *s)
     return true;
 }
 
-/* Return the service without an address that most likely wants one, or NULL. */
+/* Return the service without an address that most likely wants one, or nullptr. */
 static const struct service *
 without_address(const struct cib *c, const struct services *list)
 {

@@ -28,7 +28,7 @@ enum takeover {
 struct standby {
     const char *node;
     enum takeover takeover;
-    const struct finding_kind *why; /* NULL for YES and NEVER */
+    const struct finding_kind *why; /* nullptr for YES and NEVER */
     uint64_t checked_s;             /* the time of the node's oldest result, or 0 */
     uint64_t ran_s;                 /* when the service last ran there; 0 if it was never seen to */
     uint64_t watched_s;             /* since when the node would know that; 0 if it has not said */
@@ -65,7 +65,7 @@ struct service {
     struct service_evidence evidence;
     bool has_answered;  /* another node, or else its own while no other has asked in vain */
     uint64_t changed_s; /* when a member was last started or promoted */
-    /* What keeps the destination from taking the service, or NULL. */
+    /* What keeps the destination from taking the service, or nullptr. */
     const struct finding_kind *obstacle;
     bool awaits_fencing; /* of the active node */
     struct standby *standbys;
@@ -82,28 +82,28 @@ void services_find(const struct cib *c, struct services *ret, struct findings *f
 
 void services_done(struct services *list);
 
-/*! \brief Return the service that has a primitive, group or clone, or NULL. */
+/*! \brief Return the service that has a primitive, group or clone, or nullptr. */
 struct service *services_containing(const struct cib *c, const struct services *list,
                                     const char *resource);
 
-/*! \brief Return the service with a name, or else the one that has such a resource, or NULL. */
+/*! \brief Return the service with a name, or else the one that has such a resource, or nullptr. */
 struct service *services_named(const struct cib *c, const struct services *list, const char *name);
 
-/*! \brief Return the verdict on a node, or NULL if it is the active one or the service does not
+/*! \brief Return the verdict on a node, or nullptr if it is the active one or the service does not
  * run. */
 struct standby *service_standby(const struct service *s, const char *node);
 
 /*! \brief Return the name of the service for which a group, clone or primitive stands. */
 const char *service_name_of(const struct xml_node *top);
 
-/*! \brief Return the first member with a type of agent, or NULL. */
+/*! \brief Return the first member with a type of agent, or nullptr. */
 const struct xml_node *service_member_of_type(const struct cib *c, const struct service *s,
                                               const char *type);
 
 /*! \brief Return the node that runs all members, by the status section; "" if there is none. */
 const char *service_active_node(const struct cib *c, const struct service *s);
 
-/*! \brief Whether all members run on a node, or for NULL anywhere, in a state of a simulation. */
+/*! \brief Whether all members run on a node, or for nullptr anywhere, in a simulated state. */
 bool service_runs_in(const struct xml_node *state, const struct service *s, const char *node);
 
 /*! \brief Whether a member is a promotable clone. */
@@ -114,7 +114,7 @@ bool service_is_replicated(const struct service *s);
  *
  * \param[out] ret_action  the action of that primitive for which the service waits
  *
- * \return the constraint, or NULL
+ * \return the constraint, or nullptr
  */
 const struct xml_node *service_order_after(const struct cib *c, const struct service *s,
                                            const char *primitive, const char **ret_action);

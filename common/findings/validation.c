@@ -79,7 +79,7 @@ validation_print(const struct findings *list)
 }
 
 /*
- * Returns the agent's exit code, or -ERR_x if crm_resource itself fails. `ruled` is NULL for an
+ * Returns the agent's exit code, or -ERR_x if crm_resource itself fails. `ruled` is nullptr for an
  * agent of another provider.
  */
 static int

@@ -115,7 +115,7 @@ cause_of_constraint(const struct xml_node *location)
 }
 
 struct pull {
-    const struct xml_node *location; /* the strongest constraint; NULL if the service can stay */
+    const struct xml_node *location; /* the strongest constraint; nullptr if the service can stay */
     int force;
     const char *towards; /* "" if it only pushes the service away */
 };

@@ -13,7 +13,7 @@
 constexpr int HISTORY_EVENTS_MAX = 200; /* older events are dropped */
 constexpr int HISTORY_TEXT_MAX = 32768; /* enough for each form of one event */
 
-/* The strings are never NULL, and are valid until history_done(). */
+/* The strings are never nullptr, and are valid until history_done(). */
 struct history_event {
     const char *id;      /* 16 hexadecimal digits; the same on all nodes, and for ever */
     const char *kind;    /* failover, switchover, restart, stop, start or fencing */

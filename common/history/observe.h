@@ -84,7 +84,7 @@ void troubles_add_steps(const struct xml_node *trouble, const struct xml_node *e
 /*! \brief Compute a digest of the parameters of a service. */
 void causes_digest(const struct service *s, char ret[RECORD_ID_SIZE]);
 
-/*! \brief Return "disabled" or "ticket" if a primitive may run nowhere, else NULL. */
+/*! \brief Return "disabled" or "ticket" if a primitive may run nowhere, else nullptr. */
 const char *causes_of_stop(const struct cib *c, const struct xml_node *resource);
 
 /*! \brief Add the <cause> for a failed <lrm_rsc_op>. */

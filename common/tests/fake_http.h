@@ -29,7 +29,7 @@ constexpr int FAKE_REQUESTS_MAX = 1024;
  * fails if no rule matches a request, or if a rule was not used.
  */
 struct fake_rule {
-    /* Conditions; NULL: any value matches. */
+    /* Conditions; nullptr: any value matches. */
     const char *method;
     const char *url;    /* a part of the URL */
     const char *body;   /* a part of the body */
@@ -121,14 +121,14 @@ uint64_t fake_answer(const struct fake_rule *rule, struct http_exchange *x, stru
 /*! \brief A deadline on the fake clock. */
 struct deadline fake_deadline(struct fake *f, uint64_t ms);
 
-/*! \brief The value of a header of a request; NULL: it has no such header. */
+/*! \brief The value of a header of a request; nullptr: it has no such header. */
 const char *fake_header(const struct fake_request *q, const char *name);
 
 /*! \brief The number of requests with \p part in the URL or the body. */
 size_t fake_count(const struct fake *f, const char *part);
 
 /*!
- * \brief Set an environment variable; NULL: remove it
+ * \brief Set an environment variable; nullptr: remove it
  *
  * Each test begins without AWS_* and OCF_RESKEY_*, and with the temporary directory as HOME.
  */
@@ -141,7 +141,7 @@ const char *fake_file(struct fake *f, const char *name, const char *text);
 /*! \brief The path of a file in the temporary directory; the file is not created. */
 const char *fake_path(struct fake *f, const char *name);
 
-/* Write a file below `dir`, and create the directories on its path. NULL removes the file. */
+/* Write a file below `dir`, and create the directories on its path. nullptr removes the file. */
 void fake_file_below(const char *dir, const char *name, const char *text);
 
 #endif

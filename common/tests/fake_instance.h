@@ -31,7 +31,7 @@
 /*!
  * \brief Make the context that the callbacks of an agent get, for a recurring monitor of "vip"
  *
- * \param[in] agent  borrowed; NULL: an agent that has only a name
+ * \param[in] agent  borrowed; nullptr: an agent that has only a name
  */
 void fake_instance_init(struct fake *f, struct ocf_ctx *ctx, const struct ocf_agent *agent);
 

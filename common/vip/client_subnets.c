@@ -81,7 +81,7 @@ find_subnets(const struct survey *s, const struct ec2_route_table *t, int family
     }
 }
 
-/* Return the target of a wider route that may bring the packets back into the VPC, or NULL. */
+/* Return the target of a wider route that may bring the packets back into the VPC, or nullptr. */
 static const char *
 find_detour(const struct ec2_route_table *t, const struct addr *a)
 {

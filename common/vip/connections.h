@@ -45,7 +45,7 @@ struct addr connection_address(const struct connection_end *end);
 /*! \brief Restore the order of a set whose items were changed or appended. */
 void connections_sort(struct connections *set);
 
-/*! \brief Return the item that equals \p c, or NULL. */
+/*! \brief Return the item that equals \p c, or nullptr. */
 const struct connection *connections_find(const struct connections *set,
                                           const struct connection *c);
 

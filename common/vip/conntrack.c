@@ -36,7 +36,7 @@ is_table_empty(void)
     return read(fd, &digit, 1) == 1 && digit == '0';
 }
 
-/* Return an attribute inside \p parent, or NULL if either is absent. */
+/* Return an attribute inside \p parent, or nullptr if either is absent. */
 static const struct nlattr *
 child(const struct nlattr *parent, uint16_t type)
 {

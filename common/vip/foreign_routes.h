@@ -59,7 +59,7 @@ struct foreign_routes_input {
     const struct instance_nic *nic;
     const struct param_addresses *addresses; /* the virtual IP addresses */
     bool is_read_by_id;                      /* the VPC may have more tables */
-    /* Returns true for a route that the agent knows to be the resource's own. May be NULL. */
+    /* Returns true for a route that the agent knows to be the resource's own. May be nullptr. */
     bool (*is_own)(const struct ec2_route_table *table, const struct ec2_route *route,
                    const void *arg);
     const void *arg;

@@ -98,7 +98,7 @@ is_local(const struct addr *network)
            netif_has_addr(network, 0, nullptr, nullptr) == 1;
 }
 
-/* Return the first network of a family whose packets must be forwarded, or NULL. */
+/* Return the first network of a family whose packets must be forwarded, or nullptr. */
 static const struct addr *
 find_network(const struct forwarding_input *in, int family)
 {

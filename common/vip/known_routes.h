@@ -48,7 +48,7 @@ struct known_routes_input {
     const struct buf *found;         /* the routes that exist now */
     const struct addr *destinations; /* routes to other destinations are forgotten */
     size_t n_destinations;
-    /* Returns true if the routes of a region were read. May be NULL if all regions were read. */
+    /* Returns true if the routes of a region were read. May be nullptr if all regions were read. */
     bool (*has_answered)(const char *region, const void *arg);
     const void *arg;
 };

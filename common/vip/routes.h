@@ -47,7 +47,7 @@ struct link route_link(const char *table_id, const struct addr *destination, con
 /*!
  * \brief Compare a link with the route that AWS shows, set l->fit, and add the link to ctx->links
  *
- * \param[in] shown  the route that AWS shows; NULL if the route does not exist
+ * \param[in] shown  the route that AWS shows; nullptr if the route does not exist
  */
 void route_add_link(struct ocf_ctx *ctx, struct link *l, const struct ec2_route *shown);
 
@@ -79,7 +79,7 @@ int route_advise_creation(struct err *e, const char *region, const struct link *
 /*! \brief For preflight(): print the link of a lost route. */
 void route_report_lost(const struct ocf_ctx *ctx, const struct link *l);
 
-/*! \brief Return the ENI or Transit Gateway to which a table of a VPC leads an address, or NULL. */
+/*! \brief Return the ENI or Transit Gateway to which a VPC's table leads an address, or nullptr. */
 const char *route_find_target(const struct ec2_route_tables *all, const char *vpc_id,
                               const struct addr *a);
 

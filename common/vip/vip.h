@@ -33,7 +33,7 @@ struct vip_params {
     const char *interface;            /* parameter `interface`, see aws_params_interface_rows */
     bool assign_address;
     bool reset_connections; /* see open_connections_rows */
-    const char *label;      /* IPv4 label without the interface name, or NULL if none */
+    const char *label;      /* IPv4 label without the interface name, or nullptr if none */
     bool assigned;          /* set by vip_assign(); this is not a parameter */
 };
 

@@ -79,7 +79,7 @@ shown_by_imds_asks_for_this_address_only(void **state)
     static const struct {
         const char *name;
         const char *private_ip;
-        const char *answer; /* NULL: 404 */
+        const char *answer; /* nullptr: 404 */
         bool shown;
     } cases[] = {
         {"leads here", nullptr, "10.0.1.10", true},
@@ -189,7 +189,7 @@ static void
 read_compares_interface_and_address(void **state)
 {
     static const struct {
-        const char *wanted; /* private address; NULL: the primary one */
+        const char *wanted; /* private address; nullptr: the primary one */
         struct fake_rule answer;
         enum ocf_state state;
         const char *text;

@@ -162,7 +162,7 @@ off_ended_by_a_signal_fails(void **state)
         f, &(struct fence_case){.options = DO("off"), FAILED, .says = {"ended by a signal"}});
 }
 
-/* The fault for requests about an instance. `action` may be NULL. */
+/* The fault for requests about an instance. `action` may be nullptr. */
 static struct fake_rule
 fault_of(const struct fake_rule *fault, const char *action, const char *id, unsigned times)
 {

@@ -249,7 +249,7 @@ static void
 power_timeout_counts_unless_pacemaker_has_the_limit(void **state)
 {
     static const struct {
-        const char *service; /* PCMK_service; NULL: not set */
+        const char *service; /* PCMK_service; nullptr: not set */
         const char *text;
         bool has_timeout;
     } cases[] = {

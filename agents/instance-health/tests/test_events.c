@@ -9,7 +9,7 @@
 #define MAINTENANCE(time, state)                                                                   \
     "[{\"NotBefore\": \"" time "\", \"Code\": \"system-reboot\", \"State\": \"" state "\"}]"
 
-/* Read the events of an instance whose metadata has these values; NULL: 404. */
+/* Read the events of an instance whose metadata has these values; nullptr: 404. */
 static int
 read_events(struct fake *f, const char *const values[EVENT_KINDS], unsigned kinds,
             struct event *ret, struct err *e)

@@ -164,7 +164,7 @@ strongswan_ends_the_ike_sa_only_if_no_other_child_uses_it(void **)
     const struct {
         const char *name;
         const char *text;
-        const char *arguments; /* NULL: nothing is ended */
+        const char *arguments; /* nullptr: nothing is ended */
     } cases[] = {
         {"alone", SAS(SA("net", "INSTALLED")), "--terminate\n--force\n--ike\nosaka\n"},
         {"with others", SAS(SA("net", "INSTALLED") " " SA("own", "INSTALLED")),

@@ -26,7 +26,7 @@ context(const struct fake *f, struct params *p)
                             .cache = f->cache};
 }
 
-/* Open a listening socket, and return parameters with its port. NULL: TCP health checks. */
+/* Open a listening socket, and return parameters with its port. nullptr: TCP health checks. */
 static struct params
 open_port(const char *path, int *ret_fd)
 {

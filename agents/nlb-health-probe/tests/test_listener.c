@@ -22,7 +22,7 @@ struct running {
     struct tcp_port port;
 };
 
-/* Start a listener, and wait until it can be found. NULL: TCP health checks. */
+/* Start a listener, and wait until it can be found. nullptr: TCP health checks. */
 static struct running
 start(const char *path)
 {

@@ -19,7 +19,7 @@ port_of(const char *address)
     return t;
 }
 
-/* Answer one connection from a child process. NULL: close it without an answer. */
+/* Answer one connection from a child process. nullptr: close it without an answer. */
 static pid_t
 answer_once(int fd, const char *answer)
 {

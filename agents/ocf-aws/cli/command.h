@@ -38,15 +38,15 @@ enum option_id {
 #define TAKES(option) (1U << OPTION_##option)
 
 struct call {
-    const char *argument;          /* NULL if there is none */
-    const char *option[N_OPTIONS]; /* NULL if it is not given, "" if it has no value */
+    const char *argument;          /* nullptr if there is none */
+    const char *option[N_OPTIONS]; /* nullptr if it is not given, "" if it has no value */
 };
 
 struct command {
     const char *name;
-    /* For the help, by language. One in brackets is optional; NULL if the command takes none. */
+    /* For the help, by language. One in brackets is optional; nullptr if the command takes none. */
     const char *argument[2];
-    const char *summary[2]; /* NULL for a command that only programs call */
+    const char *summary[2]; /* nullptr for a command that only programs call */
     unsigned options;       /* TAKES(JSON) | ... */
     enum status (*run)(struct terminal *t, const struct call *call);
 };

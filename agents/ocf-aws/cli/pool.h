@@ -16,7 +16,7 @@ const char *pool_copy(const char *text, size_t len);
 
 const char *pool_format(const char *format, ...) OCF_PRINTF(1, 2);
 
-/*! \brief Split a text at any of the separators. The array ends with NULL, and has no empty text.
+/*! \brief Split a text at any of the separators. The array is null-terminated, without empty texts.
  */
 const char **pool_split(const char *text, const char *separators);
 
@@ -26,7 +26,7 @@ bool pool_has_word(const char *list, const char *word);
 /*! \brief Return such a list with one more word, unless it has that word. */
 const char *pool_add_word(const char *list, const char *word);
 
-/*! \brief Return the text of a file, or NULL with errno set. */
+/*! \brief Return the text of a file, or nullptr with errno set. */
 const char *pool_read(const char *path);
 
 /* xml_select_all(), with a result that need not be freed. */

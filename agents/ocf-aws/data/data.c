@@ -17,8 +17,8 @@
 struct data {
     const char *service;
     bool is_database; /* with PostgreSQL's replication */
-    const char *disk; /* the resource of DRBD, or NULL */
-    const char *port; /* of a single PostgreSQL that has its socket in SOCKETS, or NULL */
+    const char *disk; /* the resource of DRBD, or nullptr */
+    const char *port; /* of a single PostgreSQL that has its socket in SOCKETS, or nullptr */
 };
 
 static bool

@@ -117,7 +117,7 @@ ledger_write(const struct ledger *l, struct buf *ret)
 struct reading {
     struct ledger *ledger;
     const char *node;
-    struct buf *own; /* gets the attribute of that node; NULL if `node` is "" */
+    struct buf *own; /* gets the attribute of that node; nullptr if `node` is "" */
 };
 
 static void

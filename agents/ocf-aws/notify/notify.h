@@ -58,7 +58,7 @@ constexpr int PROBLEMS_MAX = 32;
 /*!
  * \brief Enter an alarm, with the text of `ocf-aws status` for \p o
  *
- * \param[in] subject  the finding for the subject, or NULL for the summary of the status
+ * \param[in] subject  the finding for the subject, or nullptr for the summary of the status
  * \param[in] keys     of the problems that the alarm tells of, each after a comma
  */
 void alarms_append(struct ledger *alarms, enum status level, const struct round *r,

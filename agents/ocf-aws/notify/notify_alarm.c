@@ -95,7 +95,7 @@ delay_of(const struct round *r, const char *parameter, const char *otherwise)
 
 /* --- further problems --- */
 
-/* Return the record of a finding, which may be a new one. NULL if it is no problem, or has no room.
+/* Return the record of a finding, perhaps a new one; nullptr if it is no problem or has no room.
  */
 static struct watched_problem *
 record_of(struct watch *w, const struct ledger *alarms, const struct finding *f)
@@ -123,7 +123,7 @@ record_of(struct watch *w, const struct ledger *alarms, const struct finding *f)
     return unused;
 }
 
-/* Take a sample of each problem. Returns the worst that has lasted and is in no alarm, or NULL. */
+/* Sample each problem. Returns the worst that has lasted and is in no alarm, or nullptr. */
 static const struct finding *
 sample_problems(struct watch *w, const struct ledger *alarms, const struct overview *o,
                 uint64_t now_ms, uint64_t delay_ms)

@@ -20,7 +20,7 @@ constexpr int SHORT_PAUSE_MS = 1000;
 
 struct job {
     enum receiver receiver;  /* N_RECEIVERS for the job that watches the status */
-    struct sending *sending; /* NULL for that job */
+    struct sending *sending; /* nullptr for that job */
     struct watch watch;
     struct ledger alarms;
     char node[NODE_ATTRIBUTE_MAX];

@@ -196,7 +196,7 @@ steer_back(struct operation *op, const struct service *s, const struct move *m, 
         op, lease_constrain(&op->lease, op->o.cib, back.constraints, back.n, &e), &e);
 }
 
-/* `failed` is the move to take back, or NULL. */
+/* `failed` is the move to take back, or nullptr. */
 static enum status
 await_running(struct operation *op, const char *service, const struct move *failed,
               const struct service **ret)

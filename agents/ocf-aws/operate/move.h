@@ -30,11 +30,11 @@ enum move_means {
 struct move move_make(const struct operation *op, const struct service *s, const char *to,
                       enum move_means means);
 
-/*! \brief Find constraints that move a service and stop no other. Returns why none do, or NULL. */
+/*! \brief Find constraints that move a service and stop no other. Returns nullptr, or why not. */
 const char *move_plan(const struct operation *op, const struct service *s, const char *to,
                       struct move *ret);
 
-/*! \brief Return why the service would not stay without the constraints, or NULL if it would. */
+/*! \brief Return why the service would not stay without the constraints, or nullptr if it would. */
 const char *move_would_return(const struct operation *op, const struct service *s, const char *to);
 
 /*! \brief Return the names of the running services but \p except that a changed CIB would stop. */
@@ -43,13 +43,13 @@ const char *move_victims(const struct operation *op, const struct simulation *re
 
 /* --- move_target.c --- */
 
-/*! \brief Wait while a service moves, or a standby joins. NULL stands for all services. */
+/*! \brief Wait while a service moves, or a standby joins. nullptr stands for all services. */
 enum status move_await_rest(struct operation *op, const char *service);
 
 /*! \brief Refuse a service that has its own procedure, or does not run. */
 enum status move_require_movable(struct operation *op, const struct service *s);
 
-/*! \brief After a check: plan the move to \p wanted, or for NULL to the best standby. */
+/*! \brief After a check: plan the move to \p wanted, or for nullptr to the best standby. */
 enum status move_choose(struct operation *op, const struct service *s, const char *wanted,
                         bool must_stay, struct move *ret);
 
@@ -63,7 +63,7 @@ enum status move_run(struct operation *op, const struct move *m);
  * \brief Wait until a service runs on the target, or will not
  *
  * \param[in]  before       the CIB from before the change, to tell new failures from old ones
- * \param[out] ret_failure  why it will not; NULL if it runs there
+ * \param[out] ret_failure  why it will not; nullptr if it runs there
  */
 enum status move_await_arrival(struct operation *op, const struct move *m, const struct cib *before,
                                const char **ret_failure);
@@ -74,13 +74,13 @@ enum status move_await_running(struct operation *op, const char *service,
 
 /* --- readiness.c --- */
 
-/*! \brief Wait until a node can take over a service, or for NULL all that it may run. */
+/*! \brief Wait until a node can take over a service, or for nullptr all that it may run. */
 enum status readiness_await(struct operation *op, const char *node, const char *service);
 
 /*! \brief Whether a standby can take over, or with --force is not known to be unable. */
 bool readiness_accepts(const struct operation *op, const struct standby *b);
 
-/*! \brief Return a service that a node may run but could not take over now, or NULL. */
+/*! \brief Return a service that a node may run but could not take over now, or nullptr. */
 const struct service *readiness_lacking(const struct operation *op, const char *node,
                                         const char *service);
 

@@ -90,7 +90,7 @@ enum status operation_begin(struct operation *op, const char *line);
 /*! \brief Pause, and look how far the cluster has got with a change. */
 enum status operation_follow(struct operation *op, uint64_t pause_ms);
 
-/*! \brief Return the first finding with an id, or NULL. */
+/*! \brief Return the first finding with an id, or nullptr. */
 const struct finding *operation_finding(const struct operation *op, const char *id);
 
 /*! \brief Release the lease, if the command holds it. */
@@ -102,7 +102,7 @@ enum status operation_service(struct operation *op, const char *name, const stru
 /*! \brief Find a <node> of the scheduler's output. */
 enum status operation_node(struct operation *op, const char *name, const struct xml_node **ret);
 
-/*! \brief Print the findings with an id, or for NULL all problems, except those of other services.
+/*! \brief Print the findings with an id, or for nullptr all problems; none of other services.
  */
 void operation_explain(struct operation *op, const struct service *s, const char *id);
 

@@ -5,7 +5,7 @@
 #include "setup/setup.h"
 
 /*
- * A change of a service, made in a copy of the CIB. The functions that return a text return NULL,
+ * A change of a service, made in a copy of the CIB. The functions that return a text return nullptr,
  * or else why the change is refused and what to do.
  */
 struct change {
@@ -24,7 +24,7 @@ struct change {
 
 /* --- change.c --- */
 
-/*! \brief Return the resource, constraint or alert of a CIB that has the id of \p n, or NULL. */
+/*! \brief Return the resource, constraint or alert of a CIB that has the id of \p n, or nullptr. */
 const struct xml_node *change_find(const struct cib *in, const struct xml_node *n);
 
 /*! \brief Add the line for a resource, constraint or alert. \p sign is +, ~ or -. */
@@ -32,11 +32,11 @@ void change_show(const struct change *c, char sign, const struct xml_node *n);
 
 bool change_is_shared(const struct change *c, const struct xml_node *resource);
 
-/*! \brief Return the ids of the resources that a constraint names. The array ends with NULL. */
+/*! \brief Return the ids of the resources that a constraint names. The array ends with nullptr. */
 const char **change_named_by(const struct xml_node *constraint);
 
 /*!
- * \brief Set an <nvpair> in the sets without rules of an element, or remove it for NULL
+ * \brief Set an <nvpair> in the sets without rules of an element, or remove it for nullptr
  *
  * \param[in] tag  of the sets, such as "meta_attributes"
  */

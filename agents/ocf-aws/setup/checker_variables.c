@@ -16,7 +16,7 @@
 
 struct definition {
     const char *name;
-    const char *open; /* NULL while it is being followed */
+    const char *open; /* nullptr while it is being followed */
     struct definition *next;
 };
 
@@ -154,7 +154,7 @@ check_choices(struct checker *c, const struct xml_node *n, const char *term)
     }
 }
 
-/* Return a text with a name in place of each {NAME}, or NULL if one lacks its end. */
+/* Return a text with a name in place of each {NAME}, or nullptr if one lacks its end. */
 static const char *
 without_placeholders(const char *text)
 {

@@ -5,13 +5,13 @@
 /* A kind of value of an option of `setup`. */
 struct kind {
     const char *name;
-    const char *pattern;                /* an extended regular expression, or NULL */
-    bool (*is_valid)(const char *text); /* a further check, or NULL */
+    const char *pattern;                /* an extended regular expression, or nullptr */
+    bool (*is_valid)(const char *text); /* a further check, or nullptr */
     const char *english;
     const char *japanese;
 };
 
-/*! \brief Return the kind of this name, or NULL. */
+/*! \brief Return the kind of this name, or nullptr. */
 const struct kind *kind_named(const char *name);
 
 bool kind_allows(const struct kind *kind, const char *text);

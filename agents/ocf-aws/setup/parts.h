@@ -16,11 +16,11 @@ struct variable {
     const struct variable *next;
 };
 
-/*! \brief Return a list in which a variable has this value. NULL hides an earlier value. */
+/*! \brief Return a list in which a variable has this value. nullptr hides an earlier value. */
 const struct variable *variables_with(const struct variable *list, const char *name,
                                       const char *value);
 
-/*! \brief Return the value of a variable in a list, or NULL. */
+/*! \brief Return the value of a variable in a list, or nullptr. */
 const char *variables_get(const struct variable *list, const char *name);
 
 struct parts {
@@ -28,9 +28,9 @@ struct parts {
     const struct xml_node *root;
     const struct xml_node **definitions; /* all <set> and <add> */
     const struct variable *given;        /* options, facts, and the current items of loops */
-    const struct variable *installed;    /* the same for {was.NAME}, or NULL for a new service */
+    const struct variable *installed;    /* the same for {was.NAME}, or nullptr for a new service */
     struct cib cib;                      /* zeroed if no cluster was asked */
-    const char *problem;                 /* why a program of <set run> has failed, or NULL */
+    const char *problem;                 /* why a program of <set run> has failed, or nullptr */
     enum language language;
 };
 
@@ -41,7 +41,7 @@ void parts_done(struct parts *p);
 /*! \brief Give a variable a value, which takes precedence over those of the parts. */
 void parts_give(struct parts *p, const char *name, const char *value);
 
-/*! \brief Return what parts_give() has set, or NULL. */
+/*! \brief Return what parts_give() has set, or nullptr. */
 const char *parts_given(const struct parts *p, const char *name);
 
 /*! \brief Return the value of NAME or of NAME.KEY; "" if it has none. */

@@ -13,7 +13,7 @@ plan_is(const struct xml_node *n, const char *name)
     return strcmp(xml_name(n), name) == 0;
 }
 
-/* Return the child of `parent` that the element `n` of a part amends, or NULL. */
+/* Return the child of `parent` that the element `n` of a part amends, or nullptr. */
 static const struct xml_node *
 find_same(struct parts *p, const struct xml_node *parent, const struct xml_node *n)
 {

@@ -35,7 +35,7 @@ bool plan_is(const struct xml_node *n, const char *name);
 /*! \brief Append a word for a shell, in quotes if it needs them. */
 void shell_add_word(struct buf *b, const char *word);
 
-/*! \brief Return the words of a line that shell_add_word() has written. The array ends with NULL.
+/*! \brief Return the words of a line that shell_add_word() has written, null-terminated.
  */
 const char **shell_split(const char *line);
 

@@ -7,7 +7,7 @@
 /*
  * `ocf-aws setup` writes the files that protect a service. It changes nothing else.
  *
- * The functions below return NULL, or else a message that says what is wrong and what to do.
+ * The functions below return nullptr, or else a message that says what is wrong and what to do.
  */
 
 /*! \brief Run the command with the arguments that follow "setup". */
@@ -26,7 +26,7 @@ const char *setup_compare(struct terminal *t, struct parts *p, const char *const
 
 bool setup_wants_help(const struct parts *p, const char *const *words);
 
-/*! \brief Return the <option> with a spelling such as "--check-url", or NULL. */
+/*! \brief Return the <option> with a spelling such as "--check-url", or nullptr. */
 const struct xml_node *setup_find_option(const struct parts *p, const char *spelling);
 
 /*! \brief Add an option to a list, if its value is valid. */

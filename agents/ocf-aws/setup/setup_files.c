@@ -13,7 +13,7 @@ constexpr int PASSWORD_BYTES = 16;
 
 struct output {
     int fd;
-    const char *failed; /* the first file that could not be written, or NULL */
+    const char *failed; /* the first file that could not be written, or nullptr */
     int error;
 };
 

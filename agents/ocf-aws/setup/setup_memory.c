@@ -98,7 +98,7 @@ look_up(struct parts *p, const struct xml_node *recall, void *context)
                          suffix != nullptr ? pool_copy(value, (size_t)(suffix - value)) : value);
 }
 
-/* Return the value that the resources have for an option, "" for none, or NULL if they cannot tell.
+/* Return the resources' value of an option, "" for none, or nullptr if they cannot tell.
  */
 static const char *
 value_in_cluster(struct parts *p, const char *name)
@@ -215,7 +215,7 @@ clear_options(struct setup *s)
     return nullptr;
 }
 
-/* Return a kept option that has lost its effect, such as --dns-zone without --dns-name, or NULL. */
+/* Return a kept option without effect, such as --dns-zone without --dns-name, or nullptr. */
 static const char *
 find_needless(const struct setup *s)
 {

@@ -31,7 +31,7 @@ past_done(struct past *p)
     history_done(&p->history);
 }
 
-/* Return the event to show before `later`, which is NULL at first; NULL after the oldest. */
+/* Return the event to show before `later`, which is nullptr at first; nullptr after the oldest. */
 static const struct history_event *
 previous(const struct past *p, const struct history_event *later)
 {
@@ -152,7 +152,7 @@ show_json(struct terminal *t, const struct past *p, const struct xml_node **unre
     buf_adds(&t->text, "]}\n");
 }
 
-/* A service that was removed still has its events. Returns NULL for an unknown name. */
+/* A service that was removed still has its events. Returns nullptr for an unknown name. */
 static const char *
 find_service(const struct history *h, const struct cib *c, const struct services *list,
              const char *name)

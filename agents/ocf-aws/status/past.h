@@ -9,10 +9,10 @@
 struct past {
     struct history history;
     struct err unread;   /* its code is 0 if the history was read */
-    const char *service; /* NULL for all. Fencings concern all services. */
+    const char *service; /* nullptr for all. Fencings concern all services. */
 };
 
-/*! \brief Read the history from the text of a report, or for NULL from the cluster. */
+/*! \brief Read the history from the text of a report, or for nullptr from the cluster. */
 void past_read(const char *report, struct deadline d, struct past *ret);
 
 void past_done(struct past *p);

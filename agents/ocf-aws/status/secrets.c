@@ -26,7 +26,7 @@ static const struct label {
     {"psk", false, false},          {"community", false, false}, {"external_id", false, false},
     {"authorization", false, false}};
 
-/* Return the label that ends at `end`, or NULL. */
+/* Return the label that ends at `end`, or nullptr. */
 static const struct label *
 label_before(const char *text, const char *end)
 {
@@ -143,7 +143,7 @@ url_secret(const char *at, const char **ret_begin)
 }
 
 /*
- * Return where a message begins to quote a script of the user, or NULL. No rule knows the secrets
+ * Return where a message begins to quote a script of the user, or nullptr. No rule knows the secrets
  * in such output. It follows the first `sign` after `words`, and takes the rest of the message.
  */
 static const char *

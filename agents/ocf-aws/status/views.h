@@ -33,7 +33,7 @@ void view_brief(struct terminal *t, const struct overview *o);
 /*! \brief The findings of `ocf-aws check`, and their numbers. */
 void view_check(struct terminal *t, const struct overview *o, bool is_verbose);
 
-/*! \brief The entry of the catalogue, or with NULL a list of all entries. */
+/*! \brief The entry of the catalogue, or with nullptr a list of all entries. */
 void view_explanation(struct terminal *t, const struct finding_kind *kind);
 
 /* --- links_view.c --- */

@@ -86,7 +86,7 @@ check_quorum(struct overview *o, size_t n_online)
 
 /* --- attributes --- */
 
-/* Return what follows a prefix, or NULL if the text does not begin with it. */
+/* Return what follows a prefix, or nullptr if the text does not begin with it. */
 static const char *
 after(const char *text, const char *prefix)
 {

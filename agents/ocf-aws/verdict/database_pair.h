@@ -22,7 +22,7 @@ bool database_limits_compare(const struct database_pair *p, struct findings *ret
 /*! \brief Report the other settings that differ. */
 void database_settings_compare(const struct database_pair *p, struct findings *ret);
 
-/*! \brief Return the setting that would keep clients out after a restart, or NULL. */
+/*! \brief Return the setting that would keep clients out after a restart, or nullptr. */
 const char *database_closing_setting(const struct findings *facts, const char *addresses);
 
 /*! \brief Report the first difference in pg_hba.conf or pg_ident.conf, the worse kind first. */

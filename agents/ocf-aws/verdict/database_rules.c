@@ -17,7 +17,7 @@ has_method(const struct finding *rule, const char *method)
     return strcmp(finding_get(rule, "method"), method) == 0;
 }
 
-/* Return the first rule with the same words, or NULL. */
+/* Return the first rule with the same words, or nullptr. */
 static const struct finding *
 find(const struct findings *rules, const struct finding *rule)
 {

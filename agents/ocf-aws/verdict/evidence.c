@@ -16,7 +16,7 @@ constexpr int UNWATCHED_S = 120;
 
 struct witness {
     const char *node;
-    const struct finding *fact; /* NULL if the node has no valid one */
+    const struct finding *fact; /* nullptr if the node has no valid one */
     enum ask_result result;
 };
 

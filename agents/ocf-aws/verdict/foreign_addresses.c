@@ -51,7 +51,7 @@ is_moved_by_own_agent(const struct cib *c, const struct service *s, const struct
     for (size_t i = 0; all[i] != nullptr; i++) {
         const char *list = rules_parameter(c, all[i], s->active, "ip");
 
-        /* NULL is a rule that cannot be evaluated. */
+        /* nullptr is a rule that cannot be evaluated. */
         if (resource_is_address(c, all[i]) && !resource_has_type(c, all[i], "route53-record") &&
             (list == nullptr || list_covers(list, address) ||
              list_covers(rules_parameter(c, all[i], s->active, "cidr_routes"), address))) {

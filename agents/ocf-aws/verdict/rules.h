@@ -30,7 +30,7 @@ bool database_finding_applies(const struct overview *o, const char *node,
 
 /*! \brief Compare the databases of the nodes, and tell passing states from faults. */
 void databases_check(struct overview *o);
-/*! \brief Return a part of a node's report, or NULL if that is missing, outdated or too old. */
+/*! \brief Return a part of a node's report, or nullptr if that is missing, outdated or too old. */
 const struct report_part *reported_part(const struct overview *o, const char *node,
                                         enum part_kind kind, const char *resource);
 
@@ -67,7 +67,7 @@ void differences_check(struct overview *o);
 /*! \brief Whether an instance of a primitive works on a node, in any role. */
 bool placement_is_on(const struct overview *o, const char *resource, const char *node);
 
-/*! \brief Return the <node> of the scheduler's output, or NULL. */
+/*! \brief Return the <node> of the scheduler's output, or nullptr. */
 const struct xml_node *placement_node(const struct overview *o, const char *node);
 
 /*!
@@ -75,7 +75,7 @@ const struct xml_node *placement_node(const struct overview *o, const char *node
  *
  * \param[out] ret_checked_s  the time of its oldest result; 0 if it has none
  *
- * \return the kind of that finding, or NULL
+ * \return the kind of that finding, or nullptr
  */
 const struct finding_kind *reported_check_age(struct overview *o, const struct service *s,
                                               const char *node, uint64_t *ret_checked_s);

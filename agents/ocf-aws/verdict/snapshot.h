@@ -34,10 +34,10 @@ void snapshot_done(struct snapshot *s);
 
 #define OCF_SNAPSHOT OCF_CLEANUP(snapshot_done)
 
-/*! \brief Return the report of a node, or NULL if it has none. */
+/*! \brief Return the report of a node, or nullptr if it has none. */
 struct report *snapshot_report(const struct snapshot *s, const char *node);
 
-/*! \brief Return why an attribute of a node could not be read; NULL if it was read or is absent. */
+/*! \brief Return why a node's attribute could not be read; nullptr if it was read or is absent. */
 const struct finding *snapshot_unread(const struct snapshot *s, const char *attribute,
                                       const char *node);
 

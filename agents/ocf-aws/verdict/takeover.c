@@ -50,7 +50,7 @@ concerns(const struct overview *o, const struct finding *f, const struct service
            is_any_or(node[0] != '\0' ? node : on, standby);
 }
 
-/* Return the worst finding that concerns a takeover and fulfils `wanted`, or NULL. */
+/* Return the worst finding that concerns a takeover and fulfils `wanted`, or nullptr. */
 static const struct finding_kind *
 find(const struct overview *o, const struct service *s, const char *standby,
      bool (*wanted)(const struct finding *))
@@ -179,7 +179,7 @@ check_replica(struct overview *o, const struct xml_node *member, const char *nod
         ->kind;
 }
 
-/* Return the constraint by which an operator keeps a service from a node, or NULL. */
+/* Return the constraint by which an operator keeps a service from a node, or nullptr. */
 static const struct xml_node *
 find_ban(const struct overview *o, const struct service *s, const char *node)
 {
@@ -197,7 +197,7 @@ find_ban(const struct overview *o, const struct service *s, const char *node)
     return nullptr;
 }
 
-/* Return the command whose constraints hold a service in its place, or NULL. */
+/* Return the command whose constraints hold a service in its place, or nullptr. */
 static const char *
 holding_command(const struct overview *o, const struct service *s)
 {
@@ -212,7 +212,7 @@ holding_command(const struct overview *o, const struct service *s)
     return nullptr;
 }
 
-/* Find out why the scheduler would not use a node. NULL means that the configuration says so. */
+/* Find out why the scheduler would not use a node. nullptr means that the configuration says so. */
 static const struct finding_kind *
 explain_refusal(struct overview *o, const struct service *s, const char *node)
 {
@@ -272,7 +272,7 @@ check_running(struct overview *o, const struct service *s, const char *node)
     return nullptr;
 }
 
-/* `result` is NULL if the scheduler could not be asked. */
+/* `result` is nullptr if the scheduler could not be asked. */
 static struct standby
 judge(struct overview *o, const struct service *s, const char *node,
       const struct simulation *result)

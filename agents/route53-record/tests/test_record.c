@@ -122,7 +122,7 @@ script_sets(struct fake *f, const char *url, const char *sets, struct buf *memor
     FAKE_SCRIPT(f, {.method = "GET", .url = url, .status = 200, .answer = buf_str(memory)});
 }
 
-/* Script a write that Route 53 accepts; `changes` is NULL if there must be no write. */
+/* Script a write that Route 53 accepts; `changes` is nullptr if there must be no write. */
 static void
 script_write(struct fake *f, const char *changes, struct buf *memory)
 {
@@ -142,7 +142,7 @@ record_check_names_what_is_wrong(void **)
 {
     static const struct {
         struct record r;
-        const char *says; /* NULL: the parameters are accepted */
+        const char *says; /* nullptr: the parameters are accepted */
     } cases[] = {
         {{.name = "db.corp.example", .zone = "corp.example."}, nullptr},
         {{.name = "corp.example", .zone = "CORP.example", .ttl_ms = 1000}, nullptr},

@@ -51,7 +51,7 @@ shown_by_imds_all_of_them_and_none_as_primary(void **state)
     static const struct {
         const char *name;
         const char *addresses[ADDRESSES_MAX];
-        const char *v4s; /* NULL: 404 */
+        const char *v4s; /* nullptr: 404 */
         const char *v6s;
         bool shown;
     } cases[] = {

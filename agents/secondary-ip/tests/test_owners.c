@@ -46,9 +46,9 @@ owners_check_takes_addresses_from_nodes_only(void **state)
     static const struct {
         const char *name;
         struct ec2_address_owner owner;
-        const char *cib; /* NULL: no cluster runs here */
+        const char *cib; /* nullptr: no cluster runs here */
         const char
-            *answer; /* the interfaces that have the addresses of the nodes; NULL: not asked */
+            *answer; /* the interfaces that have the addresses of the nodes; nullptr: not asked */
         int code;
         const char *text;
     } cases[] = {

@@ -52,7 +52,7 @@ struct network_plan {
 /*! \brief Make the plan for a node in the first region. Free it with link_clear(). */
 void network_make_plan(const struct network *w, struct network_plan *p);
 
-/*! \brief Find a table of a VPC or of a TGW in a region; NULL: there is none. */
+/*! \brief Find a table of a VPC or of a TGW in a region; nullptr: there is none. */
 struct ec2_route_table *network_table(const struct tgw_region *r, const char *id);
 
 #endif

@@ -182,7 +182,7 @@ write_plan(const struct network_plan *p, struct buf *ret)
 struct plan_case {
     const char *name;
     const char *network;
-    const char *destinations; /* NULL: "4" */
+    const char *destinations; /* nullptr: "4" */
     bool create;
     const char *plan[8]; /* the lines of write_plan() */
 };

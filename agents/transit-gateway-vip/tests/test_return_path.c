@@ -100,11 +100,11 @@ return_path_check_follows_the_path_to_each_client(void **state)
     static const struct {
         const char *name;
         const char *own;   /* routes of the node's subnet */
-        const char *tokyo; /* the search result of the region's TGW table; NULL: no request */
+        const char *tokyo; /* the search result of the region's TGW table; nullptr: no request */
         const char *osaka;
         int code;
         const char *output;
-        const char *command; /* a part of the output; NULL: none */
+        const char *command; /* a part of the output; nullptr: none */
     } cases[] = {
         {"routes to the network", ITEM(NETWORK, "transitGatewayId", TGW_T), LEADS(PEER),
          LEADS(ATTACH_O), 0, "ok: " TOKYO ": replies reach " CLIENT "\n", nullptr},

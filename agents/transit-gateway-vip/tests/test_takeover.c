@@ -965,7 +965,7 @@ takeover_defers_and_writes_lost_regions(void **state)
         const char *before; /* the deferred writes; "-": no file; GOES_ON: after the last case */
         enum { START, MONITOR, REPAIR } action;
         struct fake_rule aws[24];
-        const char *reason;     /* how a monitor's reason begins; NULL: the resource is active */
+        const char *reason;     /* how a monitor's reason begins; nullptr: the resource is active */
         const char *written[3]; /* the targets of all writes */
         const char *after;
     } cases[] = {

@@ -517,7 +517,7 @@ tgw_read_routes_of_every_kind(void **state)
     static const struct {
         const char *name;
         const char *routes;
-        const char *attachment_id; /* NULL: the answer has no route to the destination */
+        const char *attachment_id; /* nullptr: the answer has no route to the destination */
         bool propagated;
         bool blackhole;
     } cases[] = {

@@ -479,7 +479,7 @@ now_ms(void)
 struct once {
     const char *base;
     const char *path;
-    const char *method; /* NULL: GET */
+    const char *method; /* nullptr: GET */
     const char *headers[4];
     const char *body;
     size_t max_answer;   /* 0: 1000 */
@@ -1109,7 +1109,7 @@ http_proxy_that_fails_is_named(void **)
     char refusing[64];
     const struct {
         const char *name;
-        const char *proxy; /* of the parameter; NULL: that of the environment */
+        const char *proxy; /* of the parameter; nullptr: that of the environment */
         const char *https_proxy;
         const char *no_proxy;
         const char *told;

@@ -472,7 +472,7 @@ static void
 instance_nic_addresses_words_of_a_leaf(void **state)
 {
     static const struct {
-        const char *answer; /* NULL: 404 */
+        const char *answer; /* nullptr: 404 */
         const char *wanted[4];
     } cases[] = {
         {"10.0.1.10", {"10.0.1.10"}},

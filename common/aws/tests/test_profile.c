@@ -37,7 +37,7 @@ profile_value_table_of_files(void **state)
         const char *text;
         const char *profile;
         const char *key;
-        const char *value; /* NULL: none */
+        const char *value; /* nullptr: none */
     } cases[] = {
         {"plain", "[a]\nk=v\n", "a", "k", "v"},
         {"spaces around", "[ a ]\nk  =  v w  \n", "a", "k", "v w"},
@@ -113,7 +113,7 @@ profile_damage_is_told_by_file_and_line(void **state)
 {
     static const struct {
         const char *text;
-        const char *told; /* NULL: nothing is wrong */
+        const char *told; /* nullptr: nothing is wrong */
     } cases[] = {
         {"# mine\n\n[a\nk=v\n", " line 3 has a section without \"]\""},
         {"[a]\r\nk=v\r\naws_secret_access_key hidden\r\n[b\r\n", " line 3 has no \"=\""},

@@ -87,7 +87,7 @@ change_link(uint16_t type, int index, bool up, int master)
 
 struct address {
     const char *local;
-    const char *peer; /* NULL for none */
+    const char *peer; /* nullptr for none */
     int index;
     uint8_t prefix_len;
     uint8_t flags;
@@ -528,7 +528,7 @@ netif_del_addr_v6_tentative_removes(void **)
     assert_int_equal(change_link(RTM_SETLINK, b0, true, 0), 0);
 }
 
-/* `network` is NULL for a default route. */
+/* `network` is nullptr for a default route. */
 static void
 add_route(const char *network, int index, uint8_t table)
 {
@@ -547,7 +547,7 @@ add_route(const char *network, int index, uint8_t table)
     assert_int_equal(netlink_send(&n), 0);
 }
 
-/* `network` is NULL for a rule that matches a firewall mark. */
+/* `network` is nullptr for a rule that matches a firewall mark. */
 static void
 add_rule(const char *network, uint8_t table)
 {

@@ -167,7 +167,7 @@ a_constraint_is_a_cause_only_if_it_moves_the_service(void **state)
 {
     static const struct {
         const char *constraints;
-        const char *cause; /* NULL if there is none */
+        const char *cause; /* nullptr if there is none */
     } cases[] = {
         {BAN_IF(NAME("ne", "n1") NAME("ne", "n2")), nullptr},
         {BAN_IF(NAME("eq", "n1") "<expression attribute='ill' operation='defined'/>"), nullptr},

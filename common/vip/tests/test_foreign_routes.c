@@ -57,7 +57,7 @@ static const struct {
 #define BOTH  INTERFACES(OWN ITEM(PEER_ENI, PEER, "10.0.1.11"))
 #define ASKED .body = "Action=DescribeNetworkInterfaces"
 
-/* Set up this node. `cib` is the script of cibadmin, or NULL if no cluster runs. */
+/* Set up this node. `cib` is the script of cibadmin, or nullptr if no cluster runs. */
 static void
 begin(struct fake *f, struct ocf_ctx *ctx, const char *cib)
 {
@@ -112,7 +112,7 @@ foreign_routes_are_those_of_gateways_and_strangers(void **state)
         const char *routes;
         const char *foreign;
         const char *cib;
-        const char *interfaces; /* EC2's answer; NULL if EC2 must not be asked */
+        const char *interfaces; /* EC2's answer; nullptr if EC2 must not be asked */
     } cases[] = {
         {"gateways, even deleted ones", NETWORK, "hgG", "gG", CLUSTER, nullptr},
         {"only a gateway", ADDRESS, "g", "g", CLUSTER, nullptr},

@@ -11,7 +11,7 @@
 #define V6   "2001:db8::/32"
 #define KEEP " | tee -a /etc/sysctl.d/90-forwarding.conf\n"
 
-/* The settings of a host; NULL: the file does not exist. */
+/* The settings of a host; nullptr: the file does not exist. */
 struct host {
     const char *ip_forward;
     const char *interface4;

@@ -18,7 +18,7 @@ each_service_that_removes_addresses_is_found(void **state)
 {
     static const struct {
         const char *files[3][2];
-        const char *id; /* NULL: none */
+        const char *id; /* nullptr: none */
     } cases[] = {
         {{{nullptr}}, nullptr},
         {{{STATE, "ADMIN_STATE=unmanaged\n"}}, nullptr},
