@@ -2,7 +2,8 @@
 #ifndef OCF_AWS_ENTRANCE_H
 #define OCF_AWS_ENTRANCE_H
 
-#include "findings/services.h"
+#include "cluster/services.h"
+#include "findings/finding.h"
 
 /* Where the clients of a service connect, and what they speak. */
 

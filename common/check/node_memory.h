@@ -2,7 +2,8 @@
 #ifndef OCF_AWS_NODE_MEMORY_H
 #define OCF_AWS_NODE_MEMORY_H
 
-#include "findings/services.h"
+#include "cluster/services.h"
+#include "findings/finding.h"
 
 /*
  * What a node has once seen of each service, such as an open path or that the service ran here. It

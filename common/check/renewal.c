@@ -364,11 +364,10 @@ renew_due(struct run *run, struct report *r)
 bool
 renewal_run(const struct renewal *n, struct report *r)
 {
-    OCF_FINDINGS struct findings ignored = {};
     struct run run = {.n = n};
     bool has_news = false;
 
-    services_find(n->cib, &run.services, &ignored);
+    services_collect(n->cib, &run.services);
     run.memory = node_memory_load(&run.services);
     has_news = renew_due(&run, r);
     node_memory_save(&run.memory);

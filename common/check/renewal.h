@@ -5,7 +5,7 @@
 #include "aws/client.h"
 #include "check/node_checks.h"
 #include "findings/faults.h"
-#include "findings/services.h"
+#include "cluster/services.h"
 
 /*
  * Keeps the report of this node current. A part is checked again when its settings have changed,

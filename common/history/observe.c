@@ -346,12 +346,11 @@ void
 observe_cib(const struct xml_node *state, const struct sight *now)
 {
     OCF_CLEANUP(services_done) struct services list = {};
-    OCF_FINDINGS struct findings ignored = {};
 
     if (is_overtaken(state, now)) {
         return;
     }
-    services_find(now->cib, &list, &ignored);
+    services_collect(now->cib, &list);
     forget_removed(state, &list);
     note_gap(state, now);
     troubles_observe(state, now);

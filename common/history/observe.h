@@ -2,7 +2,7 @@
 #ifndef OCF_AWS_HISTORY_OBSERVE_H
 #define OCF_AWS_HISTORY_OBSERVE_H
 
-#include "findings/services.h"
+#include "cluster/services.h"
 #include "history/record.h"
 
 /*

@@ -3,7 +3,7 @@
 #define OCF_AWS_COMMAND_H
 
 #include "cli/terminal.h"
-#include "findings/services.h"
+#include "cluster/services.h"
 
 /* A command of `ocf-aws`. Its row gives the help, the options that it accepts, and its function. */
 

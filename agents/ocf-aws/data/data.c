@@ -89,7 +89,6 @@ find_data(struct operation *op, struct data *ret)
 {
     OCF_CIB struct cib c = {};
     OCF_CLEANUP(services_done) struct services all = {};
-    OCF_FINDINGS struct findings unused = {};
     const struct service *s = nullptr;
     struct err e = {};
 
@@ -103,7 +102,7 @@ find_data(struct operation *op, struct data *ret)
                           "クラスターの設定を読めません (%s)。クラスターを起動してください",
                           e.text);
     }
-    services_find(&c, &all, &unused);
+    services_collect(&c, &all);
     s = find_service(&c, &all, ret->service);
     if (s == nullptr) {
         return command_no_service(op->t, &all, ret->service);

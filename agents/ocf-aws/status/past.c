@@ -177,7 +177,6 @@ run_history(struct terminal *t, const struct call *call)
     OCF_CLEANUP(services_done) struct services list = {};
     OCF_FREE const struct xml_node **unrecorded = nullptr;
     OCF_BUF struct buf why = BUF_INIT(FINDING_TEXT_MAX);
-    OCF_FINDINGS struct findings ignored = {};
     OCF_PAST struct past p = {.service = call->argument};
     OCF_CIB struct cib c = {};
     bool has_cluster = cib_read_all(d, &c, nullptr) == 0;
@@ -190,7 +189,7 @@ run_history(struct terminal *t, const struct call *call)
                     "%s。クラスターのノードで root として実行してください", buf_str(&why));
     }
     if (has_cluster && call->argument != nullptr) {
-        services_find(&c, &list, &ignored);
+        services_collect(&c, &list);
         p.service = find_service(&p.history, &c, &list, call->argument);
         if (p.service == nullptr) {
             return command_no_service(t, &list, call->argument);

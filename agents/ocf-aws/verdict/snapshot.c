@@ -6,7 +6,7 @@
 #include "check/senders.h"
 #include "cluster/node_attribute.h"
 #include "findings/faults.h"
-#include "findings/services.h"
+#include "cluster/services.h"
 #include "history/record.h"
 
 #include <stdio.h>
@@ -158,9 +158,8 @@ static bool
 has_inactive_service(const struct cib *c)
 {
     OCF_CLEANUP(services_done) struct services list = {};
-    OCF_FINDINGS struct findings ignored = {};
 
-    services_find(c, &list, &ignored);
+    services_collect(c, &list);
     for (size_t i = 0; i < list.n; i++) {
         if (service_active_node(c, &list.items[i])[0] == '\0') {
             return true;
