@@ -107,7 +107,8 @@ def test_heartbeat_survives(pair, change):
     active, copy = pair
     active.sh(change)
     if "privileges" not in change:
-        assert len(described(copy, active)) == 5
+        role, _end, _lineage, _record, granted, written = described(copy, active)
+        assert role == "primary" and granted.isdigit() and written.isdigit()
     wait_heartbeat(active, copy)
     assert copy.sql("SELECT count(*) FROM ocf_aws.heartbeat") == "1"
     assert copy.sql("SELECT tableowner FROM pg_tables WHERE schemaname = 'ocf_aws'") == "postgres"
