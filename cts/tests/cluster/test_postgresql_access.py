@@ -309,7 +309,7 @@ def test_disk_of_a_user_is_filled_through_no_link(nodes):
         0
     ].sh(f"""echo mine >/srv/of-root; install -d -o nobody /srv/disk {OLD}; echo theirs >{OLD}/file
         mkdir /srv/disk/.ocf-aws-incomplete; ln -s /srv/of-root /srv/disk/file
-        ln -s /srv/of-root-too {OLD}/.ocf-aws-filled""")
+        ln -s /srv/of-root-too {OLD}/.ocf-aws-import""")
     fill_disk(nodes[0], "own")
     found = nodes[0].sh("cd /srv; ls of-root*; cat of-root disk/file; stat -c %U:%a disk")
     assert found.split() == ["of-root", "mine", "theirs", "nobody:755"]

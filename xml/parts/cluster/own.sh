@@ -1,8 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # The top of the disk becomes the directory of the service. Its owner comes last, who could put links there.
 create_directory() {
-    # The cluster.sh of version 0.3.0 would import over a disk without this file.
-    touch "$directory/.ocf-aws-filled"
     if [ -n "$import" ]; then
         top=$directory/$incomplete/top
         copy_import "$top"
