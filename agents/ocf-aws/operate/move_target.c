@@ -179,18 +179,10 @@ enum status
 move_choose(struct operation *op, const struct service *s, const char *wanted, bool must_stay,
             struct move *ret)
 {
-    const struct report *report = snapshot_report(&op->snapshot, s->active);
     const char *reasons = nullptr;
 
     STEP(move_require_movable(op, s));
     STEP(require_quick_stop(op, s));
-    /* Version 0.3.0 reports no answers, and its demoted database would not start again. */
-    if (report != nullptr && report_find(report, PART_ANSWER, s->id) == nullptr &&
-        resource_is_promotable(s->main) && resource_has_type(op->o.cib, s->main, "pgsql")) {
-        return GIVE_UP(op, "first upgrade ocf-aws on %s; services keep running meanwhile",
-                       "先に %s の ocf-aws を更新してください。更新中もサービスは停止しません",
-                       s->active);
-    }
     for (unsigned verdict = TAKEOVER_YES; verdict <= TAKEOVER_NEVER; verdict++) {
         for (const struct standby *b = s->standbys; b < s->standbys + s->n_standbys; b++) {
             const char *why = nullptr;
