@@ -4,6 +4,7 @@
 
 #include "base/buffer.h"
 #include "base/log.h"
+#include "base/message.h"
 #include "base/text.h"
 #include "processes.h"
 
@@ -115,7 +116,8 @@ command_add_last_line(const struct command *c, struct err *e)
 
     if (c->report != nullptr && c->report->last_line[0] != '\0') {
         memcpy(line, c->report->last_line, sizeof(line) - 1);
-        (void)err_set(e, (enum err_code) - cause.code, "%s: %s", cause.text, text_trim(line));
+        (void)err_set(e, (enum err_code) - cause.code, "%s" MESSAGE_OUTPUT_MARK "%s", cause.text,
+                      text_trim(line));
     }
 }
 

@@ -30,11 +30,7 @@ int command_check_user(const char *user, struct err *e) OCF_MUST_CHECK;
  */
 int command_run(struct command *c, struct deadline d, struct err *e) OCF_MUST_CHECK;
 
-/*!
- * \brief Append the last line that the command or its daemons have printed so far to \p e
- *
- * `ocf-aws report` finds that line by the words before it: see script_output() in its secrets.c.
- */
+/*! \brief Append the last line that the command or its daemons have printed so far to \p e. */
 void command_add_last_line(const struct command *c, struct err *e);
 
 /*! \brief Kill the remaining processes of a command. A failure is only logged. */

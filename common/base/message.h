@@ -4,6 +4,13 @@
 
 #include "base/error.h"
 
+/*
+ * What a script of the user has printed follows this mark, and takes the rest of the message.
+ * `ocf-aws report` and the notifications leave it out. Logs and the history store the mark, so it
+ * must never change.
+ */
+#define MESSAGE_OUTPUT_MARK ", output: "
+
 /*! \brief Return the error's own advice, or the default advice for its code, or else "". */
 const char *message_advice(const struct err *e);
 

@@ -3,6 +3,7 @@
 #include "aws/client.h"
 #include "aws/sns.h"
 #include "base/log.h"
+#include "base/message.h"
 #include "base/program.h"
 #include "base/text.h"
 #include "findings/finding_text.h"
@@ -143,10 +144,8 @@ run_program(const char *path, const struct round *r, const struct notification *
         const char *text = output.data == nullptr ? "" : text_trim(output.data);
         const char *last_line = strrchr(text, '\n');
 
-        /* `ocf-aws report` masks the output after these words, so it must not be a value of its
-         * own. */
-        (void)err_set(&e, ERR_SYSTEM, "the program ends with code %d and the output \"%.200s\"", rc,
-                      last_line == nullptr ? text : last_line + 1);
+        (void)err_set(&e, ERR_SYSTEM, "the program ends with code %d" MESSAGE_OUTPUT_MARK "%.200s",
+                      rc, last_line == nullptr ? text : last_line + 1);
     }
     if (rc != 0) {
         delivery_add_error(path, &e, "mend-program", ret_problem);

@@ -3,6 +3,7 @@
 #include "status/secrets.h"
 
 #include "base/array.h"
+#include "base/message.h"
 #include "base/text.h"
 
 #include <ctype.h>
@@ -143,8 +144,8 @@ url_secret(const char *at, const char **ret_begin)
 }
 
 /*
- * Return where a message begins to quote a script of the user, or nullptr. No rule knows the secrets
- * in such output. It follows the first `sign` after `words`, and takes the rest of the message.
+ * Return where a line begins to quote a script of the user, or nullptr. No rule knows the secrets
+ * in such output. It follows the first `sign` after `words`.
  */
 static const char *
 script_output(const char *line)
@@ -152,10 +153,11 @@ script_output(const char *line)
     static const struct {
         const char *words;
         const char *sign;
-    } quotes[] = {{" exited with ", ": "},
+    } quotes[] = {{"", MESSAGE_OUTPUT_MARK},
+                  /* Version 0.4.0 has stored these forms in the history, the CIB and the log. */
+                  {" exited with ", ": "},
                   {" command got signal ", ": "},
                   {" command does not exit in time", ": "},
-                  /* A start whose checks fail adds its own output to their error. */
                   {"check_port: ", ": "},
                   {"check_url: ", ": "},
                   {"cannot open a socket: ", ": "},

@@ -112,9 +112,12 @@ def test_second_start_runs_no_command(shop: Runner) -> None:
 @pytest.mark.parametrize(
     ("script", "said"),
     [
-        ("echo one; echo 'no licence' >&2; echo; exit 3", "start exited with 3: no licence"),
-        ("seq 200000; printf 'no end'; exit 7", "start exited with 7: no end"),
-        (r"printf '\343\201\202 \202\240\r\n'; exit 1", "start exited with 1: <U+3042> ??"),
+        (
+            "echo one; echo 'no licence' >&2; echo; exit 3",
+            "start exited with 3, output: no licence",
+        ),
+        ("seq 200000; printf 'no end'; exit 7", "start exited with 7, output: no end"),
+        (r"printf '\343\201\202 \202\240\r\n'; exit 1", "start exited with 1, output: <U+3042> ??"),
         ("kill -KILL 0", "start command got signal 9"),
     ],
 )
@@ -144,7 +147,9 @@ def test_daemon_that_gives_up_is_quoted(shop: Runner) -> None:
     until(running.ended, WAIT_S, "the start to give up too")
     failed = shop.end(running)
     assert failed.code == FAILED
-    assert failed.reason.endswith("check_port: nothing listens on 127.0.0.1:8080: no config")
+    assert failed.reason.endswith(
+        "check_port: nothing listens on 127.0.0.1:8080, output: no config"
+    )
 
 
 def test_start_goes_on_waiting_after_a_client_of_a_manager_has_succeeded(shop: Runner) -> None:
@@ -183,7 +188,7 @@ def test_all_checks_must_pass(shop: Runner) -> None:
     assert shop.start("n1", environment=proxy).code == OK
     assert shop.monitor("n1", environment=proxy).code == OK
     for change, said in (
-        (f"rm {HOME}/ok", f"check exited with 1: cat: {HOME}/ok: No such file"),
+        (f"rm {HOME}/ok", f"check exited with 1, output: cat: {HOME}/ok: No such file"),
         (f"rm {UP}", "check_url: HTTP 404 from 127.0.0.1:8080"),
     ):
         sh(shop, change)
@@ -237,7 +242,7 @@ def test_check_that_hangs_fails_and_is_ended(shop: Runner) -> None:
         install(shop, "check", hangs)
         seen = shop.monitor("n1", **limit)
         assert seen.code == FAILED
-        assert "check command does not exit in time: connecting" in seen.reason
+        assert "check command does not exit in time, output: connecting" in seen.reason
         assert pids(shop) == []
     install(shop, "check", f"{DAEMON} 600 & test -e {UP}")
     assert shop.monitor("n1").code == OK

@@ -118,7 +118,7 @@ def test_service_that_cannot_restart_fails_over(cluster: Lab) -> None:
     wait_served(cluster, standby)
     assert processes(cluster, active) == ""
     shown = cluster.exec(standby, "crm_mon", "-1").stdout
-    assert "start exited with 1: the licence has expired" in shown
+    assert "start exited with 1, output: the licence has expired" in shown
 
 
 @pytest.mark.long

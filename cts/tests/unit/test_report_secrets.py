@@ -123,8 +123,11 @@ def test_report_gives_the_verdict_of_its_cluster(name: str, tmp_path: Path) -> N
     assert (after["services"], problems(after)) == (before["services"], problems(before))
 
 
-# The messages that quote a script of the user.
+# The messages that quote a script of the user. Only the mark counts, not the words before it.
 QUOTES = [
+    "start exited with 3, output: {}",
+    "any other words, output: {}",
+    # Version 0.4.0 has stored these.
     "start exited with 3: {}",
     "stop command got signal 9: {}",
     "check command does not exit in time: {}",
