@@ -3,7 +3,6 @@
  */
 #include "history/observe.h"
 
-#include "base/clients.h"
 #include "cluster/resources.h"
 
 #include <sys/param.h>
@@ -96,14 +95,17 @@ remember_digests(const struct watch *w, const char *node)
     RECORD_SET(w->service, "digests", buf_str(&words));
 }
 
-/* A failed monitor has neither returned (0) nor timed out (2), or says that it cannot tell. */
+/*
+ * A failed monitor has neither returned (0) nor timed out (2), or it could not tell. The agents for
+ * addresses report a loss as "not running" (7), and use other errors when they do not know.
+ */
 static bool
-is_inconclusive(const struct xml_node *op)
+is_inconclusive(const struct cib *c, const struct xml_node *member, const struct xml_node *op)
 {
-    return xml_select(op,
-                      "self::*[@op-status != 0 and @op-status != 2 or "
-                      "starts-with(@exit-reason, '%s')]",
-                      clients_text(CLIENTS_UNKNOWN)) != nullptr;
+    if (cib_is(op, "op-status", "0")) {
+        return resource_is_address(c, member) && !cib_is(op, "rc-code", "7");
+    }
+    return !cib_is(op, "op-status", "2");
 }
 
 static void
@@ -140,7 +142,8 @@ collect_op(struct watch *w, const struct xml_node *member, const struct xml_node
                is_pending || is_monitor ? "" : cib_attribute(n, "exec-time"));
     if (!is_pending && xml_first(op) == nullptr && (is_monitor || !cib_is(n, "rc-code", "0"))) {
         causes_add_failure(op, node, n);
-        RECORD_SET(op, "inconclusive", is_monitor && is_inconclusive(n) ? "1" : "");
+        RECORD_SET(op, "inconclusive",
+                   is_monitor && is_inconclusive(w->now->cib, member, n) ? "1" : "");
     }
 }
 

@@ -32,7 +32,8 @@ struct scene {
     uint64_t ring_ms;
     const char *mail; /* the actions of another resource on n1 */
     const char *mail_on_n2;
-    const char *more; /* further resources */
+    const char *more;  /* further resources */
+    const char *agent; /* the attributes that name the agent of web */
 };
 
 static struct history h;
@@ -52,8 +53,9 @@ see(struct scene s)
     OCF_CIB struct cib c = {};
 
     BUF_CAT(&text, "<cib dc-uuid='", s.n1_state == nullptr ? "1" : "2",
-            "'><configuration><nodes/><resources><primitive id='web' class='ocf' type='Dummy'>",
-            "<meta_attributes><nvpair name='target-role' value='", s.role ?: "Started",
+            "'><configuration><nodes/><resources><primitive id='web' class='ocf' ",
+            s.agent ?: "type='Dummy'", ">", "<meta_attributes><nvpair name='target-role' value='",
+            s.role ?: "Started",
             "'/><nvpair name='resource-stickiness' value='100'/></meta_attributes></primitive>",
             s.more ?: "", "</resources><constraints>", s.constraints ?: "",
             "</constraints></configuration><status>");
@@ -414,22 +416,34 @@ a_failure_is_the_cause_even_after_a_cleanup(void **)
     "<lrm_rsc_op id='web_last_failure_0' operation='monitor' transition-key='1:11:0:u'"            \
     " call-id='11' rc-code='1' op-status='" #status "' interval='10000' last-rc-change='95'"       \
     " exit-reason='" reason "'/>"
-#define TIMED_OUT   ENDED_MONITOR(2, "Resource agent did not complete within 30s")
-#define KILLED      ENDED_MONITOR(4, "Resource agent interrupted by Terminated signal")
-#define INTERRUPTED ENDED_MONITOR(0, "unknown if clients served, up here: ended by a signal")
+#define TIMED_OUT ENDED_MONITOR(2, "Resource agent did not complete within 30s")
+#define KILLED    ENDED_MONITOR(4, "Resource agent interrupted by Terminated signal")
+#define FAILED    ENDED_MONITOR(0, "any words")
+#define ADDRESS   "provider='aws' type='route-table-vip'"
 
 static void
 an_outage_counts_from_a_monitor_only_if_that_saw_a_failure(void **state)
 {
-    SEE(100200, START(10) TIMED_OUT);
-    SEE(110000, START(101) TIMED_OUT);
-    assert_told(0, "web was restarted on n1; outage at least 5.5 s\n    cause: monitor of web");
+    static const char from_monitor[] = "web was restarted on n1; outage at least 5.5 s\n";
+    static const char from_reaction[] = "web was restarted on n1; outage at least 1.3 s\n";
+    static const struct {
+        const char *agent;
+        const char *before;
+        const char *after;
+        const char *told;
+    } cases[] = {
+        {nullptr, START(10) TIMED_OUT, START(101) TIMED_OUT, from_monitor},
+        {nullptr, START(10) KILLED, START(101) KILLED, from_reaction},
+        {nullptr, START(10) FAILED, START(101) FAILED, from_monitor},
+        {ADDRESS, START(10) FAILED, START(101) FAILED, from_reaction},
+        {ADDRESS, START(10) MONITOR(95, 7), START(101) MONITOR(95, 7), from_monitor},
+    };
 
-    for (int is_killed = 0; is_killed < 2; is_killed++) {
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
         running_on_n1(state);
-        SEE(100200, is_killed ? START(10) KILLED : START(10) INTERRUPTED);
-        SEE(110000, is_killed ? START(101) KILLED : START(101) INTERRUPTED);
-        assert_told(0, "web was restarted on n1; outage at least 1.3 s\n    cause: monitor of web");
+        SEE(100200, cases[i].before, .agent = cases[i].agent);
+        SEE(110000, cases[i].after, .agent = cases[i].agent);
+        assert_told(0, cases[i].told);
     }
 
     /* The recorder has seen nothing before the end. */
