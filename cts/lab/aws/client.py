@@ -92,10 +92,6 @@ class Control:
         """Serve a node's metadata inside its network namespace."""
         self._call("POST", "/imds", {"node": node, "netns": netns})
 
-    def close_imds(self, node: str) -> None:
-        """Stop serving a node's metadata."""
-        self._call("DELETE", "/imds", {"node": node})
-
     def announce_event(self, node: str, kind: str, in_s: float) -> None:
         """Announce an event of a node's instance in its metadata, for `in_s` seconds from now."""
         self._call("POST", "/event", {"node": node, "kind": kind, "in_s": in_s})

@@ -87,7 +87,6 @@ class Control:
             ("POST", "/faults"): self._add_fault,
             ("DELETE", "/faults"): self._clear_faults,
             ("POST", "/imds"): self._open_imds,
-            ("DELETE", "/imds"): self._close_imds,
             ("POST", "/dns"): self._open_dns,
             ("POST", "/event"): self._announce_event,
             ("DELETE", "/event"): self._withdraw_event,
@@ -191,11 +190,6 @@ class Control:
         ipv6 = any(eni["ip6"] for eni in machine["enis"])
         self._daemon.imds[node].open(in_namespace(netns, ipv6))
         self._daemon.context.faults.reapply(node)
-        return {}
-
-    def _close_imds(self, document: dict[str, Any]) -> Any:
-        self._fields(document, "node")
-        self._daemon.imds[self._node(document)].close()
         return {}
 
     @staticmethod
