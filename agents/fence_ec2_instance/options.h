@@ -31,9 +31,9 @@ enum fence_action {
 /* The strings point into `input` or into main()'s arguments. An unset option is nullptr. */
 struct fence_options {
     /*
-     * aws.region is the region of this node. It is normally nullptr, and the region is then read from
-     * the metadata service. With skip_race_check, this node may be outside EC2, so aws.region is
-     * set to the option `region`, the region of the instance to fence.
+     * aws.region is the region of this node. It is normally nullptr, and the region is then read
+     * from the metadata service. With skip_race_check, this node may be outside EC2, so aws.region
+     * is set to the option `region`, the region of the instance to fence.
      */
     struct aws_params aws;
     const char *action_name;

@@ -34,8 +34,8 @@ void process_list_done(struct process_list *list);
 /*!
  * \brief Return a mark, "OCF_AWS_SERVICE=PID-NAMESPACE/RESOURCE/COMMAND.PID/". The caller frees it
  *
- * \param[in] command  the name of a command that this action runs; nullptr for the beginning that all
- *                     marks of the resource have in common
+ * \param[in] command  the name of a command that this action runs; nullptr for the beginning that
+ * all marks of the resource have in common
  */
 char *processes_mark(const char *resource, const char *command);
 

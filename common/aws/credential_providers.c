@@ -430,8 +430,8 @@ has_credential_settings(const struct profile_files *f, const char *profile)
 }
 
 /*
- * Get the credentials of the profile `named`. If `named` is nullptr, use the profile [default], which
- * need not exist. Returns 0, SILENT_PROFILE or an error.
+ * Get the credentials of the profile `named`. If `named` is nullptr, use the profile [default],
+ * which need not exist. Returns 0, SILENT_PROFILE or an error.
  */
 static int
 from_files(const struct search *s, const char *named)

@@ -6,8 +6,8 @@
 #include "aws/imds.h"
 
 /*
- * The resource parameters that select credentials. A parameter that is not set is nullptr. The caller
- * owns the strings.
+ * The resource parameters that select credentials. A parameter that is not set is nullptr. The
+ * caller owns the strings.
  */
 struct credentials_options {
     const char *profile;

@@ -409,9 +409,9 @@ is_in_no_proxy(const char *url)
 }
 
 /*
- * Return the proxy that libcurl uses for a request, without user and password, or nullptr for a direct
- * connection. libcurl does not report it, so this function repeats libcurl's rules.
- * Source: CURLOPT_NOPROXY(3).
+ * Return the proxy that libcurl uses for a request, without user and password, or nullptr for a
+ * direct connection. libcurl does not report it, so this function repeats libcurl's rules. Source:
+ * CURLOPT_NOPROXY(3).
  */
 static const char *
 proxy_of(const struct transfer *t, CURLcode c)

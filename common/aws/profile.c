@@ -269,8 +269,8 @@ profile_files_done(struct profile_files *f)
 /* --- values ---------------------------------------------------------------------------------- */
 
 /*
- * Returns the value of the last setting that matches all arguments, or nullptr if no setting matches.
- * The value may be "".
+ * Returns the value of the last setting that matches all arguments, or nullptr if no setting
+ * matches. The value may be "".
  */
 static const char *
 find(const struct profile_file *f, const char *kind, const char *section, const char *key,

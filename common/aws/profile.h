@@ -64,8 +64,8 @@ bool profile_exists(const struct profile_files *f, const char *profile);
  * A value in the credentials file is preferred to a value in the config file. Within a file, a
  * value in [profile NAME] is preferred to a value in [NAME].
  *
- * \return a string that belongs to \p f; nullptr when the profile does not have the key, or its value
- *         is empty
+ * \return a string that belongs to \p f; nullptr when the profile does not have the key, or its
+ * value is empty
  */
 const char *profile_value(const struct profile_files *f, const char *profile, const char *key);
 

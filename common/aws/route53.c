@@ -74,8 +74,8 @@ struct listing {
 };
 
 /*
- * Add a query parameter, unless its value is nullptr or empty. Callers must add the parameters sorted
- * by name, because the signature requires this order.
+ * Add a query parameter, unless its value is nullptr or empty. Callers must add the parameters
+ * sorted by name, because the signature requires this order.
  */
 static void
 add_parameter(struct buf *path, const char *name, const char *value)

@@ -8,8 +8,8 @@
 
 /*
  * The Route 53 API, version 2013-04-01. Each function wraps one API action and stores the result in
- * a struct. The parameter `e` must not be nullptr, and is written only on failure. All DNS names are
- * in canonical form (dns_name.h).
+ * a struct. The parameter `e` must not be nullptr, and is written only on failure. All DNS names
+ * are in canonical form (dns_name.h).
  *
  * All agents of a node together make at most three calls per second on average, because the quota
  * is ten calls per second for the whole AWS account.

@@ -33,8 +33,8 @@ struct aws_credentials {
  * \param[in]  token  session token; nullptr or "" for long-term keys
  * \param[out] c      untouched on failure
  *
- * \return 0; -ERR_MALFORMED when the key id or the secret is nullptr or empty, or a string contains an
- *         invalid character; -ERR_TOO_BIG when a string is longer than AWS_SECRET_MAX
+ * \return 0; -ERR_MALFORMED when the key id or the secret is nullptr or empty, or a string contains
+ * an invalid character; -ERR_TOO_BIG when a string is longer than AWS_SECRET_MAX
  */
 int aws_credentials_set(struct aws_credentials *c, const char *key_id, const char *secret,
                         const char *token) OCF_MUST_CHECK;

@@ -9,8 +9,8 @@
 #include <time.h>
 
 /*
- * Parse the decimal digits at the start of a text, and return the rest of the text. Returns nullptr if
- * there are no digits or if the number exceeds 64 bits.
+ * Parse the decimal digits at the start of a text, and return the rest of the text. Returns nullptr
+ * if there are no digits or if the number exceeds 64 bits.
  */
 static const char *
 parse_digits(const char *text, uint64_t *ret)

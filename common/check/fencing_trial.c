@@ -524,8 +524,8 @@ find_instances(struct trial *t, struct err *e)
 /* --- the result ----------------------------------------------------------------------------- */
 
 /*
- * Show the finding `f` of a node in its attribute, or remove that for nullptr. Returns false if that
- * must be repeated.
+ * Show the finding `f` of a node in its attribute, or remove that for nullptr. Returns false if
+ * that must be repeated.
  */
 static bool
 show_problem(const struct trial *t, const char *node, const struct finding *f, struct deadline d)

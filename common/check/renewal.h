@@ -4,8 +4,8 @@
 
 #include "aws/client.h"
 #include "check/node_checks.h"
-#include "findings/faults.h"
 #include "cluster/services.h"
+#include "findings/faults.h"
 
 /*
  * Keeps the report of this node current. A part is checked again when its settings have changed,

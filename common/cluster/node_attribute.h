@@ -57,8 +57,8 @@ bool node_attribute_get(const char *name, struct deadline d,
  *
  * The attribute lasts until the node leaves the cluster.
  *
- * \param[in] value  the new value, which is converted to one line of printable ASCII; nullptr deletes
- *                   the attribute
+ * \param[in] value  the new value, which is converted to one line of printable ASCII; nullptr
+ * deletes the attribute
  *
  * \return 0, or a negative code if Pacemaker's attrd_updater fails
  */

@@ -5,8 +5,8 @@
 #include "setup/setup.h"
 
 /*
- * A change of a service, made in a copy of the CIB. The functions that return a text return nullptr,
- * or else why the change is refused and what to do.
+ * A change of a service, made in a copy of the CIB. The functions that return a text return
+ * nullptr, or else why the change is refused and what to do.
  */
 struct change {
     const struct cib *live;

@@ -5,8 +5,8 @@
 #include "base/array.h"
 #include "check/senders.h"
 #include "cluster/node_attribute.h"
-#include "findings/faults.h"
 #include "cluster/services.h"
+#include "findings/faults.h"
 #include "history/record.h"
 
 #include <stdio.h>
