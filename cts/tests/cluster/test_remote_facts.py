@@ -67,7 +67,7 @@ def wait_heartbeat(active, copy):
 
     def has_arrived():
         role, *rest = described(active, copy)
-        return role == "passive" and rest[2] == "1700000000" and int(rest[3]) >= began
+        return role == "passive" and rest[3] == "1700000000" and int(rest[4]) >= began
 
     until(has_arrived, SETTLE_S, "the heartbeat")
     until(lambda: copy.sql(replayed) == "t", SETTLE_S, "the replay")
