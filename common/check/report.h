@@ -31,8 +31,7 @@ enum part_kind {
     PART_DATABASE, /* the replication of a database */
     PART_RESOURCE, /* validate-all of an address */
     PART_FENCING,
-    PART_HISTORY, /* failures that Pacemaker may have forgotten */
-    /* Reports of 0.3.0 lack the following kinds. */
+    PART_HISTORY,   /* failures that Pacemaker may have forgotten */
     PART_FENCER,    /* the devices that the fencer of this node would use */
     PART_ANSWER,    /* the answer of a service to this node; the resource is its group or clone */
     PART_NEEDS,     /* the files of a service here, and its port on the other nodes; the same */

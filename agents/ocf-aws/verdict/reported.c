@@ -125,31 +125,20 @@ part_s(const struct overview *o, const struct report *r, enum part_kind kind, co
     return is_current(o, p) ? p->at_s : 0;
 }
 
-static bool
-checks_services(const struct report *r)
-{
-    return report_find(r, PART_FENCER, "") != nullptr;
-}
-
 /* Return the time of the oldest result that a service needs, or 0 if one is missing. */
 static uint64_t
 checked_s(const struct overview *o, const struct service *s, const struct report *r)
 {
-    uint64_t oldest_s = part_s(o, r, PART_FENCING, "");
+    uint64_t oldest_s = MIN(MIN(part_s(o, r, PART_FENCING, ""), part_s(o, r, PART_FENCER, "")),
+                            MIN(part_s(o, r, PART_ANSWER, s->id), part_s(o, r, PART_NEEDS, s->id)));
 
-    if (checks_services(r)) {
-        const uint64_t more_s[] = {part_s(o, r, PART_FENCER, ""), part_s(o, r, PART_ANSWER, s->id),
-                                   part_s(o, r, PART_NEEDS, s->id)};
-
-        oldest_s = MIN(MIN(oldest_s, more_s[0]), MIN(more_s[1], more_s[2]));
-    }
     for (size_t i = 0; i < s->n_members; i++) {
         const char *id = resource_id(s->members[i]);
         uint64_t at_s = oldest_s;
 
         if (resource_is_address(o->cib, s->members[i])) {
             at_s = part_s(o, r, PART_RESOURCE, id);
-        } else if (checks_services(r) && self_test_exists(o->cib, s->members[i])) {
+        } else if (self_test_exists(o->cib, s->members[i])) {
             at_s = part_s(o, r, PART_SELF_TEST, id);
         }
         oldest_s = MIN(oldest_s, at_s);
@@ -167,10 +156,6 @@ reported_check_age(struct overview *o, const struct service *s, const char *node
 
     *ret_checked_s = checked_s(o, s, r);
     if (*ret_checked_s > 0 && *ret_checked_s >= oldest_allowed_s(o)) {
-        if (!checks_services(r)) {
-            FINDING(&more, "service-not-checked", "on", node);
-            findings_merge(&o->findings, &more);
-        }
         return nullptr;
     }
     if (unread != nullptr) {

@@ -120,10 +120,4 @@
     <remedy-ja>そのノードで、ハングしているマウントと負荷を確認する</remedy-ja>
     <page>operate/monitoring.md#what-a-standby-checks</page>
   </finding>
-  <finding id="service-not-checked" scope="node" severity="note">
-    <cause>an earlier version of ocf-aws checks AWS and the cluster, but not the service</cause>
-    <cause-ja>ocf-aws のバージョンが古いため、AWS とクラスターは確認しますが、サービス自体は確認しません</cause-ja>
-    <remedy>upgrade it</remedy>
-    <remedy-ja>アップグレードする</remedy-ja>
-  </finding>
 </findings>

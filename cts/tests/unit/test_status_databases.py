@@ -14,15 +14,20 @@ import pytest
 from harness.agent_runner import BUILD
 
 RECORD = Path(__file__).with_name("status") / "postgresql-2.xz"
-ACTIVE, STANDBY = "n2", "n1"
+ACTIVE, STANDBY = "n1", "n2"
 
 
 class Cluster:
-    """The record: a healthy cluster whose standby has started 14 s ago."""
+    """The record of a healthy cluster, changed so that its standby has started 14 s ago."""
 
     def __init__(self) -> None:
         text = lzma.decompress(RECORD.read_bytes()).decode()
         self.root = ET.fromstring(text[text.index("<snapshot ") :])
+        for op in self.root.findall(f".//node_state[@uname='{STANDBY}']//lrm_resource[@id='db']/*"):
+            op.set("last-rc-change", str(self.now - 14))
+        # Each node has looked after the last change on the other one.
+        for node in (ACTIVE, STANDBY):
+            self.part(node).set("at", str(self.now - 1))
 
     @property
     def now(self) -> int:

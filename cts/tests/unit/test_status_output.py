@@ -220,7 +220,7 @@ CHANGES = {
                 if pair.attrib["name"].startswith("#aws-fault-vip#")
             ]
         ],
-        {"attribute-damaged", "route-lost"},
+        {"attribute-damaged"},
     ),
     "a user has other ids": (
         "healthy",

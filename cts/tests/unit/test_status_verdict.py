@@ -241,7 +241,7 @@ def test_move_passes_for_a_bounded_time() -> None:
 )
 def test_guard_of_the_data_is_never_offered_for_removal(seconds, code, expected) -> None:
     """A standby that has just started has this score, which the rule only-complete-data refuses."""
-    score = put(".//node_state[@uname='n1']//nvpair[@name='master-db']", value="1")
+    score = put(".//node_state[@uname='n2']//nvpair[@name='master-db']", value="1")
     answer = judged(changed("postgresql-2", score, later(seconds)))
     assert (answer["code"], answer["services"][0]["standbys"][0]["finding"]) == (code, expected)
     assert "no-standby" not in problems(answer)
@@ -421,7 +421,7 @@ def test_preference_makes_no_single_service_of_two(score: str, services: int) ->
 def test_failed_start_of_the_former_primary_is_no_outage(pending: str | None) -> None:
     """The old monitor in its history makes Pacemaker show that instance as promoted, too."""
     root = snapshot("postgresql-2")
-    history = root.find("*/status/node_state[@uname='n1']//lrm_resource[@id='db']")
+    history = root.find("*/status/node_state[@uname='n2']//lrm_resource[@id='db']")
     history.remove(history.find("*[@interval='4000']"))
     last = history.find("*[@id='db_last_0']")
     key = last.get("transition-key")
@@ -433,12 +433,12 @@ def test_failed_start_of_the_former_primary_is_no_outage(pending: str | None) ->
         last.attrib |= {"rc-code": "193", "op-status": "-1", "transition-magic": f"-1:193;{key}"}
         last.set("last-rc-change", str(int(root.get("at")) + 1))
     states = root.find("*/status")
-    states[:] = sorted(states, key=lambda state: state.get("uname", ""))
-    states.find("*[@uname='n1']//nvpair[@name='master-db']").set("value", "-INFINITY")
+    states[:] = sorted(states, key=lambda state: state.get("uname", ""), reverse=True)
+    states.find("*[@uname='n2']//nvpair[@name='master-db']").set("value", "-INFINITY")
     answer = judged(ET.tostring(root, encoding="unicode"))
     (service,) = answer["services"]
-    assert (service["active"], service["up"]) == ("n2", True)
-    assert answer["code"] != OK, "n1 cannot take over"
+    assert (service["active"], service["up"]) == ("n1", True)
+    assert answer["code"] != OK, "n2 cannot take over"
 
 
 def test_plan_that_ends_halfway_is_a_move() -> None:
@@ -503,7 +503,7 @@ def test_history_tells_why_a_service_starts(event: str, code: int, tmp_path: Pat
 def failed_start(node: str, finding_id: str = "start-failed"):
     return add(
         f"report[@node='{node}']/part[@kind='history']",
-        f'<finding id="{finding_id}" resource="job" action="start" at="1798353800" reason="error"/>',
+        f'<finding id="{finding_id}" resource="service" action="start" at="1798353800" reason="error"/>',
     )
 
 
@@ -518,7 +518,7 @@ DENIED = add(
     [
         ([N1_IS_BACK, failed_start("n1"), failed_start("n2")], True),
         ([failed_start("n2")], True),
-        ([DENIED], True),
+        ([DENIED, failed_start("n2", "failed-earlier")], True),
         ([N1_IS_BACK, failed_start("n2")], False),
         ([failed_start("n1")], False),
     ],
