@@ -4,6 +4,7 @@
 
 #include "base/buffer.h"
 #include "base/log.h"
+#include "base/message.h"
 #include "base/text.h"
 #include "processes.h"
 
@@ -21,7 +22,7 @@ constexpr int VARIABLES_MAX = 16;
 #define SYSTEM_PATH "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 struct environment {
-    char *variables[VARIABLES_MAX]; /* NULL-terminated */
+    char *variables[VARIABLES_MAX]; /* null-terminated */
     size_t n;
 };
 
@@ -115,7 +116,8 @@ command_add_last_line(const struct command *c, struct err *e)
 
     if (c->report != nullptr && c->report->last_line[0] != '\0') {
         memcpy(line, c->report->last_line, sizeof(line) - 1);
-        (void)err_set(e, (enum err_code) - cause.code, "%s: %s", cause.text, text_trim(line));
+        (void)err_set(e, (enum err_code) - cause.code, "%s" MESSAGE_OUTPUT_MARK "%s", cause.text,
+                      text_trim(line));
     }
 }
 

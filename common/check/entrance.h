@@ -2,7 +2,8 @@
 #ifndef OCF_AWS_ENTRANCE_H
 #define OCF_AWS_ENTRANCE_H
 
-#include "findings/services.h"
+#include "cluster/services.h"
+#include "findings/finding.h"
 
 /* Where the clients of a service connect, and what they speak. */
 
@@ -28,7 +29,7 @@ struct entrance {
     enum protocol protocol;
     uint16_t port;    /* 0 if it is unknown */
     bool is_declared; /* the user has given the port; otherwise it is derived from a member */
-    const char *url;  /* the user's check_url if it is for this port, else NULL */
+    const char *url;  /* the user's check_url if it is for this port, else nullptr */
     const struct xml_node *server; /* the member that answers */
     uint16_t server_port;          /* the port that this member must open itself, or 0 */
     /* An address or a DNS name; "" if clients come to the node's own address through AWS. */

@@ -19,8 +19,8 @@
 struct data {
     const char *service;
     bool is_database; /* with PostgreSQL's replication */
-    const char *disk; /* the resource of DRBD, or NULL */
-    const char *port; /* of a single PostgreSQL that has its socket in SOCKETS, or NULL */
+    const char *disk; /* the resource of DRBD, or nullptr */
+    const char *port; /* of a single PostgreSQL that has its socket in SOCKETS, or nullptr */
 };
 
 static bool
@@ -91,7 +91,6 @@ find_data(struct operation *op, struct data *ret)
 {
     OCF_CIB struct cib c = {};
     OCF_CLEANUP(services_done) struct services all = {};
-    OCF_FINDINGS struct findings unused = {};
     const struct service *s = nullptr;
     struct err e = {};
 
@@ -105,7 +104,7 @@ find_data(struct operation *op, struct data *ret)
                           "クラスターの設定を読めません (%s)。クラスターを起動してください",
                           e.text);
     }
-    services_find(&c, &all, &unused);
+    services_collect(&c, &all);
     s = find_service(&c, &all, ret->service);
     if (s == nullptr) {
         return command_no_service(op->t, &all, ret->service);

@@ -31,7 +31,7 @@ past_done(struct past *p)
     history_done(&p->history);
 }
 
-/* Return the event to show before `later`, which is NULL at first; NULL after the oldest. */
+/* Return the event to show before `later`, which is nullptr at first; nullptr after the oldest. */
 static const struct history_event *
 previous(const struct past *p, const struct history_event *later)
 {
@@ -152,7 +152,7 @@ show_json(struct terminal *t, const struct past *p, const struct xml_node **unre
     buf_adds(&t->text, "]}\n");
 }
 
-/* A service that was removed still has its events. Returns NULL for an unknown name. */
+/* A service that was removed still has its events. Returns nullptr for an unknown name. */
 static const char *
 find_service(const struct history *h, const struct cib *c, const struct services *list,
              const char *name)
@@ -177,7 +177,6 @@ run_history(struct terminal *t, const struct call *call)
     OCF_CLEANUP(services_done) struct services list = {};
     OCF_FREE const struct xml_node **unrecorded = nullptr;
     OCF_BUF struct buf why = BUF_INIT(FINDING_TEXT_MAX);
-    OCF_FINDINGS struct findings ignored = {};
     OCF_PAST struct past p = {.service = call->argument};
     OCF_CIB struct cib c = {};
     bool has_cluster = cib_read_all(d, &c, nullptr) == 0;
@@ -190,7 +189,7 @@ run_history(struct terminal *t, const struct call *call)
                     "%s。クラスターのノードで root として実行してください", buf_str(&why));
     }
     if (has_cluster && call->argument != nullptr) {
-        services_find(&c, &list, &ignored);
+        services_collect(&c, &list);
         p.service = find_service(&p.history, &c, &list, call->argument);
         if (p.service == nullptr) {
             return command_no_service(t, &list, call->argument);

@@ -67,7 +67,7 @@ def wait_heartbeat(active, copy):
 
     def has_arrived():
         role, *rest = described(active, copy)
-        return role == "passive" and rest[2] == "1700000000" and int(rest[3]) >= began
+        return role == "passive" and rest[3] == "1700000000" and int(rest[4]) >= began
 
     until(has_arrived, SETTLE_S, "the heartbeat")
     until(lambda: copy.sql(replayed) == "t", SETTLE_S, "the replay")
@@ -107,7 +107,8 @@ def test_heartbeat_survives(pair, change):
     active, copy = pair
     active.sh(change)
     if "privileges" not in change:
-        assert len(described(copy, active)) == 5
+        role, _end, _lineage, _record, granted, written = described(copy, active)
+        assert role == "primary" and granted.isdigit() and written.isdigit()
     wait_heartbeat(active, copy)
     assert copy.sql("SELECT count(*) FROM ocf_aws.heartbeat") == "1"
     assert copy.sql("SELECT tableowner FROM pg_tables WHERE schemaname = 'ocf_aws'") == "postgres"
