@@ -242,8 +242,16 @@ class Running:
         left += self._kill_left()
         return Outcome(self._action, code, stdout, stderr, self.requests(), left)
 
+    def _is_server(self, process: Process) -> bool:
+        """A start of postgresql leaves its server, which has the environment but is not of root."""
+        if (Path(self._program).name, self._action) != ("postgresql", "start"):
+            return False
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+            return "\nUid:\t0\t" not in (PROC / str(process.pid) / "status").read_text()
+        return True
+
     def _kill_left(self) -> list[Process]:
-        left = self._processes()
+        left = [process for process in self._processes() if not self._is_server(process)]
         for process in left:
             process.kill()
         return left
