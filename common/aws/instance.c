@@ -66,6 +66,12 @@ instance_region(struct ec2_instance *n, struct deadline d, struct buf *ret, stru
 }
 
 int
+instance_zone(struct ec2_instance *n, struct deadline d, struct buf *ret, struct err *e)
+{
+    return cached_value(n, "meta-data/placement/availability-zone", d, ret, e);
+}
+
+int
 instance_id(struct ec2_instance *n, struct deadline d, struct buf *ret, struct err *e)
 {
     return cached_value(n, "meta-data/instance-id", d, ret, e);

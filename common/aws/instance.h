@@ -33,6 +33,10 @@ struct instance_nic {
 int instance_region(struct ec2_instance *n, struct deadline d, struct buf *ret,
                     struct err *e) OCF_MUST_CHECK;
 
+/*! \brief Append this node's Availability Zone to \p ret. Errors as instance_region(). */
+int instance_zone(struct ec2_instance *n, struct deadline d, struct buf *ret,
+                  struct err *e) OCF_MUST_CHECK;
+
 /*! \brief Append the id of this instance, "i-...", to \p ret. Errors as instance_region(). */
 int instance_id(struct ec2_instance *n, struct deadline d, struct buf *ret,
                 struct err *e) OCF_MUST_CHECK;

@@ -2,12 +2,14 @@
 #ifndef OCF_AWS_NODE_CHECKS_H
 #define OCF_AWS_NODE_CHECKS_H
 
+#include "aws/client.h"
 #include "check/report.h"
 
 /* The checks behind the parts of a report. Each appends its findings to `ret`. */
 
 /*! \brief Check the watchdog and the volumes of this node, and list its facts. */
-void node_check(const struct cib *c, struct deadline d, struct findings *ret);
+void node_check(const struct cib *c, struct aws_client *client, struct deadline d,
+                struct findings *ret);
 
 /*! \brief Add a fact with a file's digest. Of a directory or a large file, only the existence
  * counts. */

@@ -26,6 +26,7 @@
 
 constexpr int CONTENT_MAX = 1024 * 1024;
 constexpr int DIGEST_SHOWN = 12;
+constexpr int ZONE_LIMIT_MS = 2000;
 #define COROSYNC_CONF "/etc/corosync/corosync.conf"
 
 static struct finding *
@@ -192,8 +193,22 @@ add_pacemaker(struct deadline d, struct findings *ret)
     }
 }
 
+/* data_nodes.c compares the zones. The checks of the addresses report a silent IMDS. */
+static void
+add_zone(struct aws_client *client, struct deadline d, struct findings *ret)
+{
+    OCF_BUF struct buf zone = BUF_INIT(FINDING_VALUE_MAX);
+    struct ec2_instance *instance = nullptr;
+    struct err e = {};
+
+    if (aws_client_instance(client, &instance, &e) == 0 &&
+        instance_zone(instance, deadline_cap(d, ZONE_LIMIT_MS), &zone, &e) == 0) {
+        add_fact("zone", "", buf_str(&zone), "", ret);
+    }
+}
+
 void
-node_check(const struct cib *c, struct deadline d, struct findings *ret)
+node_check(const struct cib *c, struct aws_client *client, struct deadline d, struct findings *ret)
 {
     const struct watchdog_node node = watchdog_node_read("/etc");
     OCF_FREE const struct xml_node **all = resource_primitives(c->resources);
@@ -202,6 +217,7 @@ node_check(const struct cib *c, struct deadline d, struct findings *ret)
     volume_settings_check(c, ret);
     add_fact("version", "ocf-aws", version_text, "", ret);
     add_pacemaker(d, ret);
+    add_zone(client, d, ret);
     if (access(COROSYNC_CONF, F_OK) == 0) { /* a Pacemaker Remote node has none */
         node_add_file("file", COROSYNC_CONF, "", ret);
     }

@@ -215,7 +215,7 @@ check(struct run *run, const struct report_part *p, bool is_repaired, struct fin
 
     switch (p->kind) {
     case PART_NODE:
-        node_check(n->cib, n->deadline, ret);
+        node_check(n->cib, n->client, n->deadline, ret);
         break;
     case PART_DATABASE:
         database_check(n->cib, resource_find(n->cib, p->resource), n->node, p, n->deadline, ret);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Report the nodes that have no copy of replicated data, or an unfinished one. */
+/* Report the nodes that have no copy of replicated data, an unfinished one, or a shared zone. */
 #include "cluster/resources.h"
 #include "verdict/rules.h"
 
@@ -54,5 +54,46 @@ data_nodes_check(struct overview *o)
     for (size_t i = 0; bars[i] != nullptr; i++) {
         FINDING(&o->findings, "database-unfinished", "resource", "db", "node",
                 cib_attribute(bars[i], "node"));
+    }
+}
+
+/* Return the Availability Zone that a node has reported, or "". */
+static const char *
+zone_of(const struct overview *o, const char *node)
+{
+    const struct finding *f = report_fact(reported_part(o, node, PART_NODE, ""), "zone", nullptr);
+
+    return f == nullptr ? "" : finding_get(f, "value");
+}
+
+/* A node of an unknown zone counts as one of another zone. */
+static bool
+report_majority(struct overview *o, const struct service *s, const char *zone)
+{
+    size_t n_inside = strcmp(zone_of(o, s->active), zone) == 0;
+    size_t n_all = 1;
+
+    for (const struct standby *b = s->standbys; b < s->standbys + s->n_standbys; b++) {
+        if (b->takeover != TAKEOVER_NEVER) {
+            n_inside += strcmp(zone_of(o, b->node), zone) == 0;
+            n_all++;
+        }
+    }
+    if (zone[0] == '\0' || n_inside < 2 || 2 * n_inside <= n_all) {
+        return false;
+    }
+    FINDING(&o->findings, "data-in-one-zone", "resource", s->id, "service", s->name, "zone", zone,
+            "count", NUMBER(n_inside), "total", NUMBER(n_all));
+    return true;
+}
+
+void
+data_zones_check(struct overview *o, const struct service *s)
+{
+    /* Such a majority includes a standby. */
+    for (size_t i = 0; service_is_replicated(s) && i < s->n_standbys; i++) {
+        if (report_majority(o, s, zone_of(o, s->standbys[i].node))) {
+            return;
+        }
     }
 }

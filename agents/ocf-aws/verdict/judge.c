@@ -147,6 +147,7 @@ overview_make(const struct snapshot *s, struct deadline d, struct overview *ret)
     outdated_check(ret);
     senders_check(ret->cib, &ret->findings);
     for (size_t i = 0; i < ret->services.n; i++) {
+        data_zones_check(ret, &ret->services.items[i]);
         recovery_check(ret, &ret->services.items[i]);
         judge_clients(ret, &ret->services.items[i]);
     }

@@ -58,6 +58,9 @@ void data_nodes_check(struct overview *o);
 /*! \brief Find out which nodes could take over each service. */
 void takeover_check(struct overview *o);
 
+/*! \brief Report replicated data that has most of its copies in one Availability Zone. */
+void data_zones_check(struct overview *o, const struct service *s);
+
 /*! \brief Report a service that is not back yet after a failure, unless it has an error already. */
 void recovery_check(struct overview *o, const struct service *s);
 

@@ -227,6 +227,13 @@
     <command>ocf-aws repair {service}</command>
     <page>operate/changing.md#adding-a-node</page>
   </finding>
+  <finding id="data-in-one-zone" scope="resource" severity="warning">
+    <cause>{service} would not survive the loss of the Availability Zone {zone}, which has {count} of its {total} nodes with data</cause>
+    <cause-ja>{service} のデータを持つ {total} ノードのうち {count} ノードがアベイラビリティーゾーン {zone} にあるため、このゾーンの障害に耐えられません</cause-ja>
+    <remedy>give each node a zone of its own; if one zone is intended, as with secondary-ip, accept this finding by aws-ignore-findings</remedy>
+    <remedy-ja>各ノードを別々のゾーンに配置する。secondary-ip を使う場合など、意図した構成であれば、この検出項目を aws-ignore-findings で許容する</remedy-ja>
+    <page>set-up/aws.md#vpc-subnets-and-instances</page>
+  </finding>
   <finding id="disk-kept" scope="resource" severity="warning" failover="impossible">
     <cause>the disk of {node} stays stopped with its data, because the data of the other node was chosen</cause>
     <cause-ja>相手ノードのデータが選ばれたため、{node} のディスクはデータを保持したまま停止しています</cause-ja>

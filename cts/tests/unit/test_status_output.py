@@ -256,6 +256,29 @@ def test_change(name: str) -> None:
     assert set(problems(answer)) == expected
 
 
+@pytest.mark.parametrize(
+    ("record", "zones", "shared"),
+    [
+        ("postgresql-2", "aa", "a, which has 2 of its 2"),
+        ("postgresql-2", "ac", None),
+        ("postgresql-3", "aaa", "a, which has 3 of its 3"),
+        ("postgresql-3", "aca", "a, which has 2 of its 3"),
+        ("postgresql-3", "acc", "c, which has 2 of its 3"),
+        ("postgresql-3", "acd", None),
+        ("postgresql-3", "a", None),  # two nodes report no zone
+        ("healthy", "aa", None),  # the service has no data
+    ],
+)
+def test_zones_of_replicated_data(record: str, zones: str, shared: str | None) -> None:
+    root = snapshot(record)
+    for number, zone in enumerate(zones, 1):
+        part = root.find(f"report[@node='n{number}']/part[@kind='node']")
+        ET.SubElement(part, "finding", id="fact", kind="zone", value=zone)
+    answer = json.loads(status(ET.tostring(root, encoding="unicode"), "--json").stdout)
+    causes = [one["cause"] for one in answer["findings"] if one["id"] == "data-in-one-zone"]
+    assert [f"Zone {shared} nodes" in cause for cause in causes] == ([True] if shared else [])
+
+
 # --- a recorded cluster behind Pacemaker's programs --------------------------------------------
 
 
