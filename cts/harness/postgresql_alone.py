@@ -48,6 +48,10 @@ class Node:
     def sql(self, query: str) -> str:
         return sql(self.lab, self.name, f"SET synchronous_commit = local; {query}").strip()
 
+    def write_segments(self, count: int) -> None:
+        step = "SELECT pg_logical_emit_message(true, '', ''); SELECT pg_switch_wal();"
+        self.sh(f'yes "{step}" | head -n {count} | pg psql -h /tmp -qv ON_ERROR_STOP=1')
+
     def reset(self) -> None:
         """Remove all databases and settings."""
         self.sh(_RESET)

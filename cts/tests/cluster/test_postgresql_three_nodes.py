@@ -143,7 +143,7 @@ def test_consumer_that_confirms_nothing_does_not_hold_up_a_switchover(lab, write
     pid = active.sh("pgrep -u postgres -x pg_recvlogical").strip()
     active.sh(f"kill -STOP {pid}")
     try:
-        result = writer.observe("switchover", switch_over)
+        result = writer.observe("switchover", lambda *_: active.sh("ocf-aws switchover db --yes"))
     finally:
         active.sh(f"kill -KILL {pid}")
     assert (result.outage_s < 30, failures(lab)) == (True, [])
@@ -281,11 +281,6 @@ def test_long_recovery_ends(lab, writer, nodes):
     sql(lab, wait_healthy(lab), "DROP TABLE big")
 
 
-def write_segments(active, count):
-    step = "SELECT pg_logical_emit_message(true, '', ''); SELECT pg_switch_wal();"
-    active.sh(f'yes "{step}" | head -n {count} | pg psql -h /tmp -qv ON_ERROR_STOP=1')
-
-
 def test_standby_that_is_far_behind_cannot_take_over(lab, nodes):
     active, standby, _third = nodes
 
@@ -295,7 +290,7 @@ def test_standby_that_is_far_behind_cannot_take_over(lab, nodes):
 
     with appended([standby], "recovery_min_apply_delay = 1h"):
         standby.sql("SELECT pg_reload_conf()")
-        write_segments(active, 20)
+        active.write_segments(20)
         until(is_unfit, 30, "the status to refuse the standby", 1)
     standby.sql("SELECT pg_reload_conf()")
 
@@ -306,7 +301,7 @@ def test_standby_catches_up_after_more_than_a_gigabyte(lab, nodes):
     if int(active.sh(f"df -B 1G --output=avail {DATA} | tail -n 1")) < 20:
         pytest.skip("the volume is too small")
     standby.sh("ocf-aws drain")
-    write_segments(active, 75)
+    active.write_segments(75)
     active.sql("CHECKPOINT")
     standby.sh("ocf-aws undrain")
     status.wait_for(lab, active.name, None)
