@@ -29,9 +29,10 @@ world_at(const struct search *s, size_t index)
     return s->worlds + index * s->model->world_size;
 }
 
-static uint64_t
-hash(const unsigned char *bytes, size_t size)
+uint64_t
+explore_hash(const void *data, size_t size)
 {
+    const unsigned char *bytes = data;
     uint64_t h = 0;
 
     for (size_t i = 0; i < size; i += sizeof(h)) {
@@ -53,7 +54,7 @@ slot_of(const struct search *s, const void *world)
 {
     size_t size = s->model->world_size;
 
-    for (uint64_t i = hash(world, size);; i++) {
+    for (uint64_t i = explore_hash(world, size);; i++) {
         uint32_t *slot = &s->slots[i & (2 * s->capacity - 1)];
 
         if (*slot == 0 || memcmp(world_at(s, *slot - 1), world, size) == 0) {

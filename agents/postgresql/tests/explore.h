@@ -34,6 +34,8 @@ struct explored {
 void explore_event(struct search *s, const void *world, const char *event, int node,
                    uint32_t violated);
 
+uint64_t explore_hash(const void *data, size_t size);
+
 /*! \brief Visit all worlds. Prints their number, and one story for each violated property. */
 struct explored explore(const struct model *m, const void *first);
 

@@ -11,6 +11,9 @@ static const char *const properties[] = {
     "the advice does not lead to a commit on all nodes",
     "the advice needs --force although all data is intact",
     "a stray is rewound",
+    "a primary that was stopped cleanly is opened by a recovery",
+    "a node with intact data needs an operator to rejoin",
+    "data is used although its rewind has not finished",
 };
 
 static const struct nodes_model *model;

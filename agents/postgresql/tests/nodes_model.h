@@ -2,7 +2,7 @@
 #ifndef OCF_AWS_NODES_MODEL_H
 #define OCF_AWS_NODES_MODEL_H
 
-/* The WAL and the properties of the models of two and of three nodes. */
+/* The properties of the models of two and of three nodes, and the WAL of the former. */
 
 #include "explore.h"
 #include "rules/nodes.h"
@@ -49,6 +49,9 @@ enum {
     NODES_NOT_SERVED = 1 << 4,
     NODES_NEEDLESS_FORCE = 1 << 5,
     NODES_STRAY_REWOUND = 1 << 6,
+    NODES_NEEDLESS_RECOVERY = 1 << 7,
+    NODES_NEEDLESS_OPERATOR = 1 << 8,
+    NODES_UNUSABLE_USED = 1 << 9,
 };
 
 /* How often each event may still happen. */
