@@ -7,8 +7,8 @@
  *   1. The scheduler would run the whole service on another node.
  *   2. This node has not given way lately. Its failure may expire before the others have tried.
  */
+#include "cluster/services.h"
 #include "cluster/simulation.h"
-#include "findings/services.h"
 #include "ocf/actions.h"
 
 #define GIVEN_WAY_KEY "given-way"
@@ -19,7 +19,6 @@ can_start_elsewhere(const struct ocf_ctx *ctx)
 {
     OCF_CIB struct cib c = {};
     OCF_CLEANUP(services_done) struct services all = {};
-    OCF_FINDINGS struct findings ignored = {};
     OCF_SIMULATION struct simulation plan = {};
     const struct service *s = nullptr;
     struct err e = {};
@@ -27,7 +26,7 @@ can_start_elsewhere(const struct ocf_ctx *ctx)
     if (cib_read_all(cib_deadline(ctx->deadline), &c, &e) < 0) {
         return false;
     }
-    services_find(&c, &all, &ignored);
+    services_collect(&c, &all);
     s = services_containing(&c, &all, ctx->instance);
     if (s == nullptr) {
         return false;

@@ -8,8 +8,8 @@
 #include "cluster/node_attribute.h"
 #include "cluster/resources.h"
 #include "cluster/rules.h"
+#include "cluster/services.h"
 #include "cluster/simulation.h"
-#include "findings/services.h"
 #include "ocf/client.h"
 
 #include <stdio.h>
@@ -247,13 +247,12 @@ is_everywhere(const struct ocf_ctx *ctx, const struct rival *r)
 {
     const struct xml_node *own = resource_find(r->cib, ctx->instance);
     OCF_CLEANUP(services_done) struct services all = {};
-    OCF_FINDINGS struct findings ignored = {};
     const struct service *service = nullptr;
 
     if (own == nullptr || !r->is_here) {
         return false;
     }
-    services_find(r->cib, &all, &ignored);
+    services_collect(r->cib, &all);
     service = services_containing(r->cib, &all, r->id);
     return service != nullptr && service == services_containing(r->cib, &all, ctx->instance) &&
            !may_fit_elsewhere(ctx, r, own);
