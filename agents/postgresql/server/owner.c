@@ -198,16 +198,42 @@ file_remove(const struct server *s, const char *path, struct err *e)
     return sync_parent(s, path, e);
 }
 
+/* Whether the owner can change a part of a path, and so make it lead anywhere. */
+static bool
+can_redirect(const struct server *s, const char *path)
+{
+    AS_OWNER(s);
+
+    for (const char *end = path; (end = strchr(end + 1, '/')) != nullptr;) {
+        const char *part = PATH("%.*s", (int)(end - path), path);
+        struct stat status;
+
+        if (lstat(part, &status) < 0 || status.st_uid == s->uid ||
+            ((status.st_mode & S_ISVTX) == 0 && faccessat(AT_FDCWD, part, W_OK, AT_EACCESS) == 0)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static int
+make_as_owner(const struct server *s, const char *path, mode_t mode)
+{
+    AS_OWNER(s);
+
+    return mkdir(path, 0700) < 0 || chmod(path, mode) < 0 ? errno : 0;
+}
+
 int
 directory_make(const struct server *s, const char *path, mode_t mode, struct err *e)
 {
-    if (mkdir(path, 0700) < 0) {
-        return errno == EEXIST ? 0 : file_error("create", path, e);
-    }
-    /* If the owner can write to the parent, it may have put something else there meanwhile. */
-    OCF_CLOSE int fd = open(path, O_RDONLY | O_CLOEXEC | O_DIRECTORY | O_NOFOLLOW);
+    int error = make_as_owner(s, path, mode);
 
-    return fd < 0 || fchown(fd, s->uid, s->gid) < 0 || fchmod(fd, mode) < 0
-               ? file_error("create", path, e)
-               : 0;
+    if (error == EACCES && !can_redirect(s, path)) {
+        error = mkdir(path, 0700) < 0 || chmod(path, mode) < 0 || lchown(path, s->uid, s->gid) < 0
+                    ? errno
+                    : 0;
+    }
+    errno = error;
+    return error == 0 || error == EEXIST ? 0 : file_error("create", path, e);
 }
