@@ -6,6 +6,7 @@ import subprocess
 import time
 from collections.abc import Callable
 
+from harness import postgresql_version
 from harness.replicated_postgresql import CLONE, Writer, healthy_active_node, promoted, sql
 from lab import cluster, power
 from lab.handle import Lab
@@ -29,6 +30,7 @@ _SNAPSHOT_AGE_S = 20
 _POSTMASTER = "$(head -n 1 /srv/postgresql/postmaster.pid)"
 # A checkpointer that waits for a long fsync does nothing else, like one that is stopped.
 _CHECKPOINTER = f"$(pgrep --parent {_POSTMASTER} --full checkpointer)"
+_SETTINGS, _TYPING_ERROR = "/srv/postgresql/postgresql.conf", "work_mem = 64mb"
 _CUT_REPLICATION = """
 nft add table inet story
 nft add chain inet story input '{ type filter hook input priority 0; }'
@@ -57,6 +59,7 @@ class Player:
         self._troubles: dict[tuple[Kind, int], tuple[str, End]] = {}
         self._unreachable: set[str] = set()
         self._limited: set[str] = set()  # the nodes that send slowly, also after a reboot
+        self._has_typing_error = False
         self.failed_steps = 0
 
     def play(self, steps: list[Step]) -> None:
@@ -89,6 +92,8 @@ class Player:
             for node in self._lab.topology.nodes:
                 self._continue_checkpoint(node)
                 self._mend_replication(node)
+            if self._has_typing_error:
+                self._correct_typing_error()
         except LabError as error:
             self._note(str(error))
             return False
@@ -155,6 +160,15 @@ class Player:
             case Kind.MAINTENANCE:
                 self._pcs("property", "set", "maintenance-mode=true")
                 return lambda: self._pcs("property", "set", "maintenance-mode=false")
+            case Kind.PROMOTED_BY_HAND:
+                self._pg_ctl(node, "promote")
+            case Kind.RESTARTED_BY_HAND:
+                self._pg_ctl(node, "restart")
+            case Kind.STOPPED_BY_HAND:
+                self._pg_ctl(node, "stop")
+            case Kind.TYPING_ERROR:
+                self._shell(node, f"echo '{_TYPING_ERROR}' >>{_SETTINGS}; sync {_SETTINGS}")
+                self._has_typing_error = True
             case Kind.ALL_POWER_LOSS:
                 self._all_lose_power()
             case Kind.ALL_SHUT_DOWN:
@@ -222,6 +236,17 @@ class Player:
         power.switch(self._lab.files, self._lab.topology, node, how)
 
     # --- troubles ---
+
+    def _pg_ctl(self, node: str, command: str) -> None:
+        pg_ctl = f"{postgresql_version.programs()}/pg_ctl -D /srv/postgresql -l /dev/null -t 20"
+        self._shell(node, f"cd /; runuser -u postgres -- {pg_ctl} {command}")
+
+    def _correct_typing_error(self) -> None:
+        """A rewind copies the file to other nodes."""
+        for node in self._lab.topology.nodes:
+            self._shell(node, f"sed -i '/^{_TYPING_ERROR}$/d' {_SETTINGS}")
+        self._pcs("resource", "cleanup")
+        self._has_typing_error = False
 
     def _thaw(self, node: str) -> None:
         self._unreachable.discard(node)

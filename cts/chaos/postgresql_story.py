@@ -34,6 +34,10 @@ class Kind(Enum):
     MOVE = "the database is moved to {node}"
     CLEANUP = "the resources are cleaned up"
     MAINTENANCE = "the cluster is in maintenance mode"
+    PROMOTED_BY_HAND = "a DBA promotes the database of {node}"
+    RESTARTED_BY_HAND = "a DBA restarts the database of {node}"
+    STOPPED_BY_HAND = "a DBA stops the database of {node}"
+    TYPING_ERROR = "a DBA leaves a typing error in postgresql.conf on {node}"
     ALL_POWER_LOSS = "all nodes lose their power"
     ALL_SHUT_DOWN = "all nodes are shut down"
     BOOT = "{node} boots first"
@@ -42,6 +46,7 @@ class Kind(Enum):
 VALUES = {Kind.SLOW_VOLUME: (20, 50, 100), Kind.LAG: (128, 256, 512)}
 FROM_SNAPSHOT = (Kind.RESTORE, Kind.REPLACEMENT)
 ALL_OFF = (Kind.ALL_POWER_LOSS, Kind.ALL_SHUT_DOWN)
+MISTAKES = (Kind.PROMOTED_BY_HAND, Kind.RESTARTED_BY_HAND, Kind.STOPPED_BY_HAND, Kind.TYPING_ERROR)
 # The kinds and their weights.
 _FAILURES = {
     Kind.POWER_LOSS: 4,
@@ -57,7 +62,7 @@ _OF_OPERATORS = {Kind.MOVE: 1, Kind.CLEANUP: 1, Kind.MAINTENANCE: 1}
 # These are over when their step is.
 _MOMENTARY = (*FROM_SNAPSHOT, Kind.MOVE, Kind.CLEANUP)
 # The cluster does not react to these, so there is nothing to wait for.
-_UNNOTICED = (Kind.SLOW_VOLUME, Kind.LONG_CHECKPOINT, Kind.LAG, Kind.MAINTENANCE)
+_UNNOTICED = (Kind.SLOW_VOLUME, Kind.LONG_CHECKPOINT, Kind.LAG, Kind.MAINTENANCE, Kind.TYPING_ERROR)
 _LONGEST_PAUSE_S = 8
 
 
@@ -88,6 +93,8 @@ def draw(seed: int, nodes: int) -> list[Step]:
     while len(steps) < 2:
         steps = _overlapping_troubles(chance, nodes)
         steps += _failures(chance, nodes, any(step.kind in FROM_SNAPSHOT for step in steps))
+    if nodes > 2 and chance.random() < 0.7:
+        _add_mistake(chance, steps, nodes)
     return [replace(step, pause_s=_pause(chance, step)) for step in steps]
 
 
@@ -151,6 +158,20 @@ def _failures(chance: random.Random, nodes: int, restored: bool) -> list[Step]:
     if ending == "two":
         steps.append(Step(_pick(chance, _FAILURES), chance.randrange(nodes)))
     return steps
+
+
+def _add_mistake(chance: random.Random, steps: list[Step], nodes: int) -> None:
+    """Insert a mistake of a DBA before the last failure."""
+    kinds = [step.kind for step in steps]
+    # A database that was promoted by hand counts as absent. Beside one that was restored, or after
+    # all nodes were off, only an operator who accepts a loss could go on.
+    may_promote = not any(kind in (*FROM_SNAPSHOT, *ALL_OFF) for kind in kinds)
+    kind = chance.choice(
+        [each for each in MISTAKES if may_promote or each != Kind.PROMOTED_BY_HAND]
+    )
+    role = chance.randrange(1 if kind == Kind.PROMOTED_BY_HAND else 0, nodes)
+    last = next((index for index, each in enumerate(kinds) if each in ALL_OFF), len(steps) - 1)
+    steps.insert(chance.randint(0, last), Step(kind, role))
 
 
 def _pause(chance: random.Random, step: Step) -> int | None:

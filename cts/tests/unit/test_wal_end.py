@@ -21,7 +21,9 @@ WAITING = "SELECT 1 FROM pg_stat_activity WHERE wait_event = 'RecoveryRetrieveRe
 
 def as_postgres(program, *arguments, check=True):
     argv = [f"{postgresql_version.programs()}/{program}", *map(str, arguments)]
-    done = subprocess.run(argv, user="postgres", cwd="/", capture_output=True, text=True, check=False)
+    done = subprocess.run(
+        argv, user="postgres", cwd="/", capture_output=True, text=True, check=False
+    )
     assert done.returncode == 0 or not check, done.stdout + done.stderr
     return done.stdout.strip()
 
