@@ -86,23 +86,24 @@ database_crash(struct cluster *c, size_t i, enum server_role remains)
 }
 
 /*
- * The source may be a standby too. A standby refuses a source on a timeline with a lower number. To
- * any other that does not cover it, it reports its own end as flushed, and commits no longer wait.
+ * A standby accepts only a primary, and none on a timeline with a lower number. To one that does
+ * not cover it, it reports its own end as flushed, and commits then no longer wait.
  */
 void
 database_replicate(struct cluster *c, size_t i)
 {
     struct machine *m = &c->nodes[i];
 
-    if (m->run.server != SERVER_STANDBY || m->run.source == NOBODY ||
-        !database_runs(&c->nodes[m->run.source]) ||
-        history_end(c->nodes[m->run.source].disk.history).timeline <
-            history_end(m->disk.history).timeline) {
+    if (m->run.server != SERVER_STANDBY || m->run.source == NOBODY) {
         return;
     }
     const struct machine *source = &c->nodes[m->run.source];
-    const bool is_promised =
-        source->run.server == SERVER_PRIMARY && !database_is_stray(c, m->run.source);
+
+    if (source->run.server != SERVER_PRIMARY ||
+        history_end(source->disk.history).timeline < history_end(m->disk.history).timeline) {
+        return;
+    }
+    const bool is_promised = !database_is_stray(c, m->run.source);
     const uint8_t marks = history_marks(source->disk.history);
 
     if (!history_includes(source->disk.history, m->disk.history)) {
