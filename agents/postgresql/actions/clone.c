@@ -12,6 +12,21 @@ is_repairing(struct node *n)
     return DO(n, read_notes).repair == REPAIR_RUNNING;
 }
 
+/*
+ * For a primary that the cluster has not opened. If it comes from a snapshot, it writes other
+ * records at positions that its timeline already has, and no comparison would show that.
+ */
+static void
+disown_if_restored(struct node *n)
+{
+    enum volume_state volumes = VOLUMES_OWN;
+
+    if (DO(n, review_volumes, &volumes) == 0 && volumes == VOLUMES_RESTORED) {
+        (void)DO(n, store_record,
+                 &(struct promotion){.state = RECORD_STRAY, .node = n->names[n->self]});
+    }
+}
+
 /* --- start and stop --- */
 
 int
@@ -25,6 +40,9 @@ clone_start(struct node *n)
     }
     DO(n, forget_written);
     TRY(DO(n, look, &view));
+    if (view.role == SERVER_PRIMARY) {
+        disown_if_restored(n);
+    }
     if (view.role == SERVER_PRIMARY || view.role == SERVER_ORPHANED) {
         TRY(DO(n, shut_down));
         view = (struct server_view){.role = SERVER_DOWN};
@@ -341,6 +359,7 @@ static enum instance_state
 probe_primary(struct node *n, const struct server_view *view, bool was_announced)
 {
     if (is_foreign(n, view, was_announced)) {
+        disown_if_restored(n);
         (void)err_set(n->e, ERR_CONFLICT, STRAY);
         return INSTANCE_FAILED;
     }
