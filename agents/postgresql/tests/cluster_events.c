@@ -448,13 +448,27 @@ resume(struct trial *t, size_t i)
     return true;
 }
 
+/* The reason of a stray says what it is, and the operator prefers any other copy. */
+static bool
+is_worth_forcing(const struct cluster *c, size_t i)
+{
+    bool has_other_copy = false;
+
+    for (const struct machine *m = c->nodes; m < c->nodes + N_NODES; m++) {
+        has_other_copy |=
+            m->attributes.advice == ADVICE_FORCE && !is_stray(record_numbered(m->disk.record));
+    }
+    return c->nodes[i].attributes.advice == ADVICE_FORCE &&
+           !(has_other_copy && is_stray(record_numbered(c->nodes[i].disk.record)));
+}
+
 static bool
 force_as_advised(struct trial *t, size_t i)
 {
     struct cluster *c = t->cluster;
     bool is_needless = true;
 
-    if (!may_resume_on(c, i) || c->nodes[i].attributes.advice != ADVICE_FORCE) {
+    if (!may_resume_on(c, i) || !is_worth_forcing(c, i)) {
         return false;
     }
     for (size_t k = 0; k < N_NODES; k++) {
