@@ -4,7 +4,9 @@
 
 #include "actions/clone.h"
 #include "base/log.h"
+#include "state/attributes.h"
 #include "state/published.h"
+#include "state/real.h"
 
 #include <crm/common/results.h>
 #include <stdio.h>
@@ -57,6 +59,9 @@ monitor(struct node *n)
     const enum instance_state state =
         is_recurring ? clone_monitor(n, ocf_is_promoted_monitor()) : clone_probe(n);
 
+    if (state == INSTANCE_FAILED_PROMOTED) {
+        world_note_failure(w);
+    }
     if (state == INSTANCE_FAILED || state == INSTANCE_FAILED_PROMOTED) {
         ocf_report(w->ctx, LOG_ERR, state == INSTANCE_FAILED ? CLIENTS_NOT_HERE : CLIENTS_LOST,
                    nullptr, n->e);
@@ -86,6 +91,7 @@ replicated_act(struct node *n)
                                                      [OCF_OP_NOTIFY] = notify};
     const struct ocf_ctx *ctx = world_of(n)->ctx;
 
+    attributes_watch_daemon(n);
     if (changes[ctx->operation] == nullptr) {
         return monitor(n);
     }

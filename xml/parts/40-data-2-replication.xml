@@ -59,6 +59,9 @@
     <param name="nodes" value="{nodes}" own="yes"
       en="The names of the nodes and their own addresses. The standbys replicate from these, so commits do not depend on AWS."
       ja="ノード名と、各ノード自身のアドレス。待機系はこのアドレスからレプリケーションするため、コミットは AWS に依存しない。"/>
+    <meta name="migration-threshold" value="3"
+      en="A database that fails three times in quick succession stays stopped for a while, so that it does not disturb the others."
+      ja="続けて 3 回失敗したデータベースは、他に影響しないようにしばらく停止させる。"/>
     <clone-meta name="promotable" value="true"
       en="The database runs on each node, and the cluster promotes one of them."
       ja="全ノードでデータベースを動かし、そのうち 1 つをクラスターが昇格させる。"/>

@@ -122,7 +122,6 @@ paf_use_own_agent(struct operation *op, const struct outdated *x, struct xml_doc
     convert_orders(op->o.cib, patch);
     remove_all(patch, SELECT(db, PARAMETERS "[@name='pghost'] | "
                                             "../meta_attributes[@id='db-clone-convert']"));
-    remove_all(patch, SELECT(db, "meta_attributes/*[@name='migration-threshold'][@value='3']"));
     remove_all(patch, SELECT(op->o.cib->nodes, "node/" PARAMETERS
                                                "[@name='master-db' or @name='" PAF_CONVERTED "']"));
     return STATUS_OK;

@@ -59,8 +59,8 @@ clone_stop(struct node *n)
 {
     TRY(DO(n, end_repair));
     TRY(DO(n, shut_down));
-    TRY(DO(n, note_resting, false));
     /* A failed stop gets the node fenced, and none of these matters that much. */
+    (void)DO(n, note_resting, false);
     DO(n, forget_written);
     (void)DO(n, detach);
     (void)DO(n, report, nullptr);
@@ -405,11 +405,16 @@ clone_resume(struct node *n, bool is_forced)
     }
     TRY(comparison_enter(n, &view, &c));
     TRY(DO(n, recall, &c.memory));
-    if (is_forced && c.volumes != VOLUMES_TORN) {
+    is_forced = is_forced && c.volumes != VOLUMES_TORN;
+    if (is_forced) {
         c.memory.forced = n->self;
         c.memory.forced_end = c.reports[n->self].member.end;
-        TRY(DO(n, remember, &c.memory, true));
     }
     j = comparison_judge(n, &c, n->self);
-    return j.is_allowed ? offer(n, SCORE_ACTIVE) : err_set(n->e, ERR_CONFLICT, "%s", j.reason);
+    if (!j.is_allowed) {
+        return err_set(n->e, ERR_CONFLICT, "%s", j.reason);
+    }
+    /* A consent that was refused must not count later. */
+    TRY(is_forced ? DO(n, remember, &c.memory, true) : 0);
+    return offer(n, SCORE_ACTIVE);
 }

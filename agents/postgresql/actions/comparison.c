@@ -60,14 +60,19 @@ has_little_to_replay(uint64_t replayed_lsn, uint64_t end_lsn)
     return replayed_lsn + REPLAY_MAX_BYTES >= end_lsn;
 }
 
+static bool
+is_own(const struct node *n, const struct promotion *p)
+{
+    return p->state == RECORD_VALID && strcmp(p->node, n->names[n->self]) == 0;
+}
+
 bool
 can_reopen(const struct node *n, const struct server_view *view, const struct data_view *data)
 {
     const struct promotion *p = &data->record;
 
     return view->role == SERVER_DOWN && data->state == DATA_CLOSED &&
-           (p->state == RECORD_MISSING ||
-            (p->state == RECORD_VALID && strcmp(p->node, n->names[n->self]) == 0));
+           (p->state == RECORD_MISSING || is_own(n, p));
 }
 
 int
@@ -82,14 +87,19 @@ comparison_prepare(struct node *n, const struct server_view *view, struct compar
         .member = {.record = c->data.record, .is_restored = c->volumes != VOLUMES_OWN}};
     /*
      * A primary that has crashed usually has records that nobody was told about. The standbys need
-     * not wait for its recovery if they can prove without it that they have all commits.
+     * not wait for its recovery, or for room on its volume, if they can prove without it that they
+     * have all commits.
      */
-    if (c->data.state != DATA_UNCLEAN || is_stray(&c->data.record)) {
+    const bool stands_back =
+        c->data.state == DATA_UNCLEAN || (c->data.is_full && is_own(n, &c->data.record));
+
+    if (!stands_back || is_stray(&c->data.record)) {
         own->member.end =
             (struct position){.timeline = c->data.end.timeline, .lsn = c->data.end.lsn};
         own->is_ready =
-            is_stray(&c->data.record) ||
-            has_little_to_replay(MAX(view->replayed_lsn, c->data.restart_lsn), c->data.end.lsn);
+            !c->data.is_full &&
+            (is_stray(&c->data.record) || view->is_held ||
+             has_little_to_replay(MAX(view->replayed_lsn, c->data.restart_lsn), c->data.end.lsn));
     }
     return 0;
 }
@@ -167,8 +177,10 @@ comparison_judge(const struct node *n, const struct comparison *c, size_t member
     const char *reason = nullptr;
     struct judgement j = {.newer = NO_MEMBER};
 
-    if (!c->reports[member].is_ready) {
-        (void)snprintf(j.reason, sizeof(j.reason), "it is still replaying its WAL");
+    if (!c->reports[member].is_ready && !position_exists(forced)) {
+        (void)snprintf(j.reason, sizeof(j.reason), "%s",
+                       member == n->self && c->data.is_full ? "its volume is full"
+                                                            : "it is still replaying its WAL");
         return j;
     }
     switch (may_promote(&m, member, forced)) {

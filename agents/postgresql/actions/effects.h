@@ -87,7 +87,7 @@ struct effects {
     int (*begin_repair)(struct node *n, size_t member); /* runs clone_repair() in the background */
     int (*end_repair)(struct node *n);
     int (*save_wal)(struct node *n, size_t member, struct position from, struct position to);
-    int (*save_data)(struct node *n, struct position from);
+    int (*save_data)(struct node *n, size_t member, struct position from);
     int (*rewind)(struct node *n, size_t member);
 
     /* --- notes and attributes; a value that has not changed is not written again --- */

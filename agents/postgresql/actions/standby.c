@@ -169,7 +169,7 @@ clone_repair(struct node *n, size_t active)
     if (r.verdict == REWIND_YES) {
         TRY(DO(n, save_wal, active, r.source.shared, r.data.end));
     } else if (r.verdict == REWIND_AFTER_SAVING) {
-        TRY(DO(n, save_data, r.source.shared));
+        TRY(DO(n, save_data, active, r.source.shared));
     } else {
         return 0;
     }

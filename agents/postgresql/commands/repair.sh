@@ -22,6 +22,14 @@ repair() {
         return 0
     fi
     read_settings
+    # The volume may have been restored from a snapshot that is older than the upgrade.
+    if ! is_pair && [ -e "$own/node.conf" ] && ! includes_agent_settings; then
+        begin_changes
+        convert_files
+        say "the settings of this node are converted, and the cluster starts its database within a minute" \
+            --ja "このノードの設定を変換しました。クラスターが 1 分以内にデータベースを起動します"
+        return 0
+    fi
     if cluster_runs; then
         if is_pair && [ -L "$copy" ] && ! uses_installed_programs; then
             migrate

@@ -99,10 +99,11 @@ start_database() {
         fail "The database does not start: $(as_postgres cat "$log")"
 }
 
-# Prints a tenth of the volume in MB, and at least 1 GB. The kept WAL takes at most half of the free space.
+# Prints a tenth of the volume in MB, and at least 1 GB. The kept WAL takes at most half of the free space,
+# and at most 16 GB, because each rewind copies all of it.
 wal_to_keep() {
     df -B 1M --output=size,avail "$data/pg_wal/" |
-        awk 'END { mb = $1 / 10 < 1024 ? 1024 : $1 / 10; printf "%.0f", mb < $2 / 2 ? mb : $2 / 2 }'
+        awk 'END { mb = $1 / 10 < 1024 ? 1024 : $1 / 10 > 16384 ? 16384 : $1 / 10; printf "%.0f", mb < $2 / 2 ? mb : $2 / 2 }'
 }
 
 add_cluster_settings() {

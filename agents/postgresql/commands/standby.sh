@@ -75,6 +75,7 @@ begin_replacing() {
 }
 
 hand_back() {
+    is_pair || convert_files
     rm -f "$replacing"
     is_equipped || equip
     trap - EXIT

@@ -20,6 +20,7 @@ struct server_view {
     enum server_role role;
     bool is_open;          /* it has answered a query; otherwise only the next member is known */
     uint64_t replayed_lsn; /* of a standby, or less; 0 if not known */
+    bool is_held;          /* its replay is paused or delayed, which a promotion ends */
     bool is_streaming;
     struct position received; /* of a standby that streams */
     /* Of a primary: what the standby of each member has replayed of its timeline. */
@@ -29,12 +30,14 @@ struct server_view {
 enum data_state {
     DATA_STANDBY, /* it runs as a standby, or has last run as one, or is a new copy */
     DATA_CLOSED,  /* it was shut down as a primary */
-    DATA_UNCLEAN, /* it runs as a primary, or has crashed as one and has not replayed all yet */
+    DATA_UNCLEAN, /* it runs as a primary, or has crashed as one and is in or just out of recovery
+                   */
 };
 
 /* The data directory. */
 struct data_view {
     enum data_state state;
+    bool is_full;         /* its volume has no room for a new timeline */
     bool has_written;     /* as in struct record_facts */
     struct position end;  /* with its whole ancestry */
     uint64_t restart_lsn; /* where a recovery begins */

@@ -4,6 +4,8 @@
 #include "base/parse.h"
 #include "base/text.h"
 
+#include <sys/statvfs.h>
+
 static const char *const states[] = {
     [CONTROL_OTHER] = "",
     [CONTROL_SHUT_DOWN] = "shut down",
@@ -88,6 +90,17 @@ state_of(enum control_state state)
                : DATA_UNCLEAN;
 }
 
+/* A volume that cannot be measured is left to PostgreSQL. */
+static bool
+lacks_room(const struct server *s, const char *path, uint64_t bytes)
+{
+    AS_OWNER(s);
+    struct statvfs volume;
+
+    return statvfs(path, &volume) == 0 && ((uint64_t)volume.f_bavail * volume.f_frsize < bytes ||
+                                           (volume.f_files > 0 && volume.f_favail == 0));
+}
+
 int
 data_read(const struct server *s, const struct control *c, struct wal_memory **memory,
           struct data_view *ret, struct err *e)
@@ -97,12 +110,14 @@ data_read(const struct server *s, const struct control *c, struct wal_memory **m
     const bool is_copy = data_is_new_copy(s);
 
     /* A promotion removes standby.signal before it changes the control file. */
-    *ret = (struct data_view){.state = is_copy ? DATA_STANDBY : state_of(c->state),
-                              .has_written = !is_copy && (!data_is_for_standby(s) ||
-                                                          c->state == CONTROL_PRODUCTION ||
-                                                          c->state == CONTROL_SHUTTING_DOWN ||
-                                                          c->state == CONTROL_SHUT_DOWN),
-                              .restart_lsn = c->redo_lsn};
+    *ret = (struct data_view){
+        .state = is_copy ? DATA_STANDBY : state_of(c->state),
+        .is_full = lacks_room(s, PATH("%s/pg_wal", s->data), 2 * c->segment_size) ||
+                   lacks_room(s, s->data, SMALL_FILE_MAX),
+        .has_written =
+            !is_copy && (!data_is_for_standby(s) || c->state == CONTROL_PRODUCTION ||
+                         c->state == CONTROL_SHUTTING_DOWN || c->state == CONTROL_SHUT_DOWN),
+        .restart_lsn = c->redo_lsn};
     TRY(wal_find_end(s, c->segment_size, memory, &ret->end, e));
     /* A rewind may not have copied the last checkpoint of its source. */
     if (ret->end.lsn <= c->checkpoint_lsn && !is_copy) {

@@ -12,7 +12,9 @@
  * always the end of a record. A standby that is ahead reports more than it was sent.
  */
 static const char query[] =
-    "SELECT 'standby', '', received_tli::text, pg_last_wal_replay_lsn(), flushed_lsn "
+    "SELECT 'standby', CASE WHEN pg_is_wal_replay_paused() "
+    "OR current_setting('recovery_min_apply_delay') <> '0' THEN 'held' END, received_tli::text, "
+    "pg_last_wal_replay_lsn(), flushed_lsn "
     "FROM (SELECT) one LEFT JOIN pg_stat_wal_receiver ON status = 'streaming' "
     "WHERE pg_is_in_recovery() "
     "UNION ALL SELECT 'primary', '', "
@@ -21,6 +23,11 @@ static const char query[] =
     "UNION ALL (SELECT 'sender', application_name, NULL, replay_lsn, NULL FROM pg_stat_replication "
     "WHERE state IN ('catchup', 'streaming') AND replay_lsn <= sent_lsn "
     "AND usename = '" REPLICATION_ROLE "' ORDER BY backend_start)";
+
+/* A database without members may be of any version. */
+static const char plain_query[] =
+    "SELECT CASE WHEN pg_is_in_recovery() THEN 'standby' ELSE 'primary' END, '', '', "
+    "pg_last_wal_replay_lsn()";
 
 enum column { KIND, NAME, TIMELINE, REPLAYED, RECEIVED };
 
@@ -72,6 +79,7 @@ take_rows(const struct server *s, const struct rows *rows, const char *const nam
         if (strcmp(rows_get(rows, row, KIND), "standby") == 0) {
             ret->role = SERVER_STANDBY;
             ret->replayed_lsn = lsn_of(rows, row, REPLAYED);
+            ret->is_held = strcmp(rows_get(rows, row, NAME), "held") == 0;
             ret->is_streaming = position_exists(at);
             ret->received = at;
         } else if (strcmp(rows_get(rows, row, KIND), "primary") == 0) {
@@ -95,6 +103,8 @@ look_at_processes(const struct server *s, struct look *ret, struct err *e)
         /* An open standby has this process too. */
         ret->is_recovering = ret->refusal.code == 0 || ret->view.role == SERVER_PRIMARY;
         ret->work = processes_work(&all, deadline_now_ms(s->deadline));
+        /* A standby that stays closed begins to receive when it has replayed all that it had. */
+        ret->may_idle = processes_first(&all, PROCESS_RECEIVER) != nullptr;
         memcpy(ret->segment, startup->segment, sizeof(ret->segment));
     }
     return 0;
@@ -112,7 +122,7 @@ server_look(const struct server *s, const char *const names[], size_t n_names, s
         return err_set(e, ERR_SERVICE, "PostgreSQL is shutting down");
     }
     if (state == POSTMASTER_READY) {
-        int rc = sql_query(s, nullptr, query, &rows, &ret->refusal);
+        int rc = sql_query(s, nullptr, n_names == 0 ? plain_query : query, &rows, &ret->refusal);
 
         if (rc == 0) {
             take_rows(s, rows, names, n_names, &ret->view);

@@ -10,6 +10,7 @@ struct look {
     struct server_view view;
     bool is_recovering;                 /* it is not open, because it replays its WAL */
     uint64_t work;                      /* of that recovery; see processes_work() */
+    bool may_idle;                      /* it may be waiting for the active database */
     char segment[SEGMENT_NAME_LEN + 1]; /* that it replays; "" if not known */
     struct err refusal;                 /* why a server that is ready has not answered the query */
 };

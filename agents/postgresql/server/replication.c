@@ -18,7 +18,8 @@
 #define SOURCE_FILE(s)   PATH(RUN_DIRECTORY "/ocf-aws-%u.conf", (s)->port)
 #define PASSWORD_FILE(s) PATH(RUN_DIRECTORY "/ocf-aws-%u.pgpass", (s)->port)
 #define LABEL            "# source: "
-#define DETACHED         "primary_conninfo = ''\n"
+#define INCLUDED         "ocf_aws.includes_source"
+#define DETACHED         INCLUDED " = on\nprimary_conninfo = ''\n"
 
 /* pg_rewind skips a name like this one. */
 #define SPARE_DIRECTORY "pg_wal/pgsql_tmp_spare"
@@ -214,7 +215,13 @@ replica_start(const struct replica *r, struct err *e)
                   s->data));
     if (strchr(buf_str(&source), '=') != nullptr || strstr(buf_str(&source), "://") != nullptr) {
         (void)err_set(e, ERR_CONFLICT, "the configuration in %s sets primary_conninfo", s->data);
-        return err_advise(e, "remove that setting, because the cluster chooses the source");
+        return err_advise(e, "remove it; after a restore, run: ocf-aws repair SERVICE");
+    }
+    if (OWNER_RUN(s, nullptr, e, PATH("%s/postgres", s->programs), "-C", INCLUDED, "-D", s->data) <
+        0) {
+        (void)err_set(e, ERR_CONFLICT, "the configuration in %s does not include %s", s->data,
+                      SOURCE_FILE(s));
+        return err_advise(e, "add it with include_if_exists, or run: ocf-aws repair SERVICE");
     }
     TRY(data_set_for_standby(s, true, e));
     TRY(server_launch(s, (const char *const[]){nullptr}, e));

@@ -70,17 +70,21 @@ end_copy(const struct server *s, const char *copy, const char *kind, int rc, str
     return file_sync(s, PATH("%s/..", saved), e);
 }
 
+/* Besides the copy, the WAL of the active database must fit, because the rewind brings it. */
 static int
-require_room(const struct replica *r, const char *address, size_t n_saved, size_t n_own,
-             uint64_t segment_size, struct err *e)
+require_room(const struct replica *r, const char *address, uint64_t saved_bytes, struct err *e)
 {
     const char *parent = PATH("%s/..", r->server->data);
     OCF_BUF struct buf conninfo = BUF_INIT(CONNINFO_MAX);
+    OCF_SEGMENTS struct segments own = {};
     OCF_ROWS struct rows *rows = nullptr;
     struct statvfs volume;
+    struct control c;
     uint64_t n_theirs = 0;
 
     replica_conninfo(r, address, &conninfo);
+    TRY(control_read(r->server, &c, e));
+    TRY(segments_list(r->server, &own, e));
     TRY(sql_query(r->server, buf_str(&conninfo),
                   "SELECT count(*) FROM pg_ls_dir('pg_wal', false, false) name "
                   "WHERE name ~ '^[0-9A-F]{24}$'",
@@ -88,12 +92,11 @@ require_room(const struct replica *r, const char *address, size_t n_saved, size_
     if (!parse_number(rows_get(rows, 0, 0), &n_theirs) || statvfs(parent, &volume) < 0) {
         return file_error("measure", parent, e);
     }
-    const uint64_t n_needed = n_saved + (n_theirs > n_own ? n_theirs - n_own : 0) + SEGMENTS_SPARE;
+    const uint64_t n_coming = (n_theirs > own.n ? n_theirs - own.n : 0) + SEGMENTS_SPARE;
 
-    return (uint64_t)volume.f_bavail * volume.f_frsize >= n_needed * segment_size
+    return (uint64_t)volume.f_bavail * volume.f_frsize >= saved_bytes + n_coming * c.segment_size
                ? 0
-               : err_set(e, ERR_SYSTEM,
-                         "there is no room beside %s for the WAL that a rewind removes",
+               : err_set(e, ERR_SYSTEM, "there is no room beside %s for what a rewind removes",
                          r->server->data);
 }
 
@@ -115,7 +118,7 @@ replica_save_wal(const struct replica *r, const char *address, struct position f
         first += strcmp(all.items[i].text, segment_at(from, c.segment_size).text) < 0;
         end += strcmp(all.items[i].text, segment_at(to, c.segment_size).text) <= 0;
     }
-    TRY(require_room(r, address, end - first, all.n, c.segment_size, e));
+    TRY(require_room(r, address, (end - first) * c.segment_size, e));
     TRY(begin_copy(s, copy, e));
     for (size_t i = first; i < end && rc == 0; i++) {
         rc = OWNER_RUN(s, nullptr, e, "cp", "--reflink=auto",
@@ -179,11 +182,20 @@ copy_tablespaces(const struct server *s, const char *copy, struct err *e)
 }
 
 int
-replica_save_data(const struct replica *r, struct err *e)
+replica_save_data(const struct replica *r, const char *address, struct err *e)
 {
     const struct server *s = r->server;
     const char *copy = PATH("%s-saved.ocf-aws-incomplete", s->data);
+    OCF_BUF struct buf usage = BUF_INIT(SMALL_FILE_MAX);
+    uint64_t bytes = 0;
 
+    TRY(OWNER_RUN(s, &usage, e, "du", "--summarize", "--dereference", "--block-size=1", s->data));
+    char *line = usage.data;
+
+    if (line == nullptr || !parse_number(strsep(&line, "\t"), &bytes)) {
+        return err_set(e, ERR_MALFORMED, "du does not measure %s", s->data);
+    }
+    TRY(require_room(r, address, bytes, e));
     TRY(begin_copy(s, copy, e));
     int rc = OWNER_RUN(s, nullptr, e, "cp", "-a", "--reflink=auto", PATH("%s/.", s->data), copy);
 
@@ -243,7 +255,7 @@ complete_recovery(const struct server *s, struct err *e)
     }
     TRY(data_set_for_standby(s, false, e));
     int rc = OWNER_RUN(s, nullptr, e, PATH("%s/postgres", s->programs), "--single", "-D", s->data,
-                       "template1");
+                       "-c", PATH("data_directory=%s", s->data), "template1");
 
     TRY(data_set_for_standby(s, true, e));
     return rc;

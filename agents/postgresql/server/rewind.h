@@ -14,7 +14,7 @@ int replica_save_wal(const struct replica *r, const char *address, struct positi
                      struct position to, struct err *e) OCF_MUST_CHECK;
 
 /*! \brief Copy all data, with its WAL and its tablespaces, into a directory beside it. */
-int replica_save_data(const struct replica *r, struct err *e) OCF_MUST_CHECK;
+int replica_save_data(const struct replica *r, const char *address, struct err *e) OCF_MUST_CHECK;
 
 /*! \brief Once pg_rewind changes the data, a signal to this process does not interrupt it. */
 int replica_rewind(const struct replica *r, const char *address, struct err *e) OCF_MUST_CHECK;

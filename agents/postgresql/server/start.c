@@ -101,7 +101,10 @@ open_log(const struct server *s, struct err *e)
     return fd < 0 ? file_error("write", s->log, e) : fd;
 }
 
-/* runuser applies the limits that PAM has for the owner, and setsid lets it end at once. */
+/*
+ * runuser applies the limits that PAM has for the owner, and setsid lets it end at once. A copied
+ * configuration may name another data directory, whose server no stop would find.
+ */
 [[noreturn]] static void
 execute(const struct server *s, const char *const options[], int log_fd)
 {
@@ -115,7 +118,9 @@ execute(const struct server *s, const char *const options[], int log_fd)
                                        "-D",
                                        s->data,
                                        "-p",
-                                       PATH("%u", s->port)};
+                                       PATH("%u", s->port),
+                                       "-c",
+                                       PATH("data_directory=%s", s->data)};
     OCF_CLOSE int input_fd = open("/dev/null", O_RDONLY | O_CLOEXEC);
     sigset_t none;
     size_t n = 0;

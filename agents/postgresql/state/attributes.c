@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "state/attributes.h"
 
+#include "base/config_file.h"
 #include "base/text.h"
 #include "cluster/cib.h"
 #include "cluster/node_attribute.h"
 #include "state/published.h"
+
+#include <glob.h>
 
 #define STATE(n)   PATH("%s-state", (n)->resource)
 #define MEMORY(n)  PATH("%s-memory", (n)->resource)
@@ -16,6 +19,7 @@
 #define WROTE_MEMORY  "wrote-memory"
 #define WROTE_SCORE   "wrote-score"
 #define WROTE_WAITING "wrote-waiting"
+#define DAEMON        "wrote-to"
 
 constexpr int CONFIRM_MS = 10000;
 constexpr int CONFIRM_PAUSE_MS = 5;
@@ -65,7 +69,9 @@ write_own(struct node *n, const char *note, const char *name, const char *value,
         return 0;
     }
     ocf_entry_drop(world_of(n)->ctx, note);
-    TRY(write_attribute(n, n->self, name, value, is_private));
+    TRY(is_private
+            ? write_attribute(n, n->self, name, value, true)
+            : node_attribute_set(name, value[0] == '\0' ? nullptr : value, deadline_of(n), n->e));
     note_written(n, note, value);
     return 0;
 }
@@ -276,4 +282,36 @@ attributes_forget_written(struct node *n)
     ocf_entry_drop(world_of(n)->ctx, WROTE_STATE);
     ocf_entry_drop(world_of(n)->ctx, WROTE_MEMORY);
     ocf_entry_drop(world_of(n)->ctx, WROTE_WAITING);
+}
+
+static bool
+is_attribute_daemon(const char *pid)
+{
+    OCF_BUF struct buf name = BUF_INIT(NODE_ATTRIBUTE_MAX);
+
+    return config_read_files(PATH("/proc/%s", pid), "comm", &name) &&
+           text_begins_with(buf_str(&name), "pacemaker-attrd");
+}
+
+void
+attributes_watch_daemon(struct node *n)
+{
+    OCF_BUF struct buf known = BUF_INIT(NODE_ATTRIBUTE_MAX);
+    glob_t all = {};
+
+    if (ocf_entry_get(world_of(n)->ctx, DAEMON, &known) && is_attribute_daemon(buf_str(&known))) {
+        return;
+    }
+    if (known.len > 0) {
+        attributes_forget_written(n);
+    }
+    (void)glob("/proc/[0-9]*", GLOB_NOSORT, nullptr, &all);
+    for (size_t i = 0; i < all.gl_pathc; i++) {
+        const char *pid = all.gl_pathv[i] + strlen("/proc/");
+
+        if (is_attribute_daemon(pid)) {
+            note_written(n, DAEMON, pid);
+        }
+    }
+    globfree(&all);
 }

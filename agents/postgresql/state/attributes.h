@@ -18,6 +18,10 @@ int attributes_explain(struct node *n, const char *why);
 bool attributes_is_offered(struct node *n);
 void attributes_forget_written(struct node *n);
 
+/*! \brief Forget the notes if pacemaker-attrd was restarted, which erases this node's attributes.
+ */
+void attributes_watch_daemon(struct node *n);
+
 /*! \brief Another node may change the score of one that takes part in a comparison. */
 void attributes_forget_score(struct node *n);
 

@@ -15,12 +15,16 @@
 #define RESTING   "resting"
 #define WORK      "recovery-work"
 #define WORK_TIME "recovery-worked"
+#define FAILED    "failed-as-active"
+#define RESTARTED "restarted-after-failure"
 #define SAVED     "saved-from"
 
 /* This file has a position that two databases have had. No rewind goes back behind it. */
 #define CONFIRMED(w) PATH("%s/confirmed", (w)->replica.directory)
 
 constexpr int LINE_LEN = 1024;
+/* A database that has failed as the active one leaves the standbys this long to take over. */
+constexpr int STAND_BACK_MS = 5000;
 constexpr int RECEIPT_MS = 1000;
 constexpr int RECEIPT_PAUSE_MS = 50;
 
@@ -51,7 +55,7 @@ world_look(struct world *w, const char *const names[], size_t n_names, struct er
     uint64_t idle_ms = 0;
 
     TRY(server_look(&w->server, names, n_names, &w->look, e));
-    if (!w->look.is_recovering || w->ctx->operation != OCF_OP_MONITOR) {
+    if (!w->look.is_recovering || w->look.may_idle || w->ctx->operation != OCF_OP_MONITOR) {
         return 0;
     }
     buf_addf(&work, "%d %" PRIu64, postmaster_find(&w->server).pid, w->look.work);
@@ -61,6 +65,12 @@ world_look(struct world *w, const char *const names[], size_t n_names, struct er
         return err_set(e, ERR_TIMEOUT, "the recovery of PostgreSQL makes no progress");
     }
     return 0;
+}
+
+void
+world_note_failure(const struct world *w)
+{
+    ocf_time_note(w->ctx, FAILED);
 }
 
 /* --- facts --- */
@@ -83,9 +93,15 @@ static int
 read_data(struct node *n, struct data_view *ret)
 {
     struct world *w = world_of(n);
+    uint64_t since_ms = 0;
 
     TRY(control_read(&w->server, &w->control, n->e));
-    return data_read(&w->server, &w->control, &w->memory, ret, n->e);
+    TRY(data_read(&w->server, &w->control, &w->memory, ret, n->e));
+    if (ocf_time_since(w->ctx, RESTARTED, &since_ms) && since_ms < STAND_BACK_MS &&
+        ret->state == DATA_STANDBY) {
+        ret->state = DATA_UNCLEAN;
+    }
+    return 0;
 }
 
 /* A power loss may have damaged the file, which is written in place. */
@@ -176,8 +192,16 @@ read_notes(struct node *n)
 static int
 start_standby(struct node *n)
 {
-    TRY(replica_detach(&world_of(n)->replica, n->e));
-    return replica_start(&world_of(n)->replica, n->e);
+    const struct world *w = world_of(n);
+    uint64_t since_ms = 0;
+
+    TRY(replica_detach(&w->replica, n->e));
+    TRY(replica_start(&w->replica, n->e));
+    if (ocf_time_since(w->ctx, FAILED, &since_ms)) {
+        ocf_entry_drop(w->ctx, FAILED);
+        ocf_time_note(w->ctx, RESTARTED);
+    }
+    return 0;
 }
 
 static int
@@ -265,7 +289,7 @@ save_once(struct node *n, size_t member, struct position from, const struct posi
     if (ocf_entry_get(w->ctx, SAVED, &last) && strcmp(buf_str(&last), buf_str(&text)) == 0) {
         return 0;
     }
-    TRY(to == nullptr ? replica_save_data(&w->replica, n->e)
+    TRY(to == nullptr ? replica_save_data(&w->replica, w->addresses[member], n->e)
                       : replica_save_wal(&w->replica, w->addresses[member], from, *to, n->e));
     ocf_entry_put(w->ctx, SAVED, &text);
     return 0;
@@ -278,9 +302,9 @@ save_wal(struct node *n, size_t member, struct position from, struct position to
 }
 
 static int
-save_data(struct node *n, struct position from)
+save_data(struct node *n, size_t member, struct position from)
 {
-    return save_once(n, NO_MEMBER, from, nullptr);
+    return save_once(n, member, from, nullptr);
 }
 
 static int

@@ -11,6 +11,9 @@ extern const struct effects real_effects;
 int world_look(struct world *w, const char *const names[], size_t n_names,
                struct err *e) OCF_MUST_CHECK;
 
+/*! \brief Note that the active database has failed. Its cause may be on this node. */
+void world_note_failure(const struct world *w);
+
 void world_done(struct world *w);
 
 #endif

@@ -3,16 +3,21 @@
 
 #include "actions/standby.h"
 #include "base/log.h"
+#include "base/parse.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
+#include <sys/param.h>
 
 /* The names of the notes about the last failure. */
 #define FAILED "repair-failed"
 #define ERROR  "repair-error"
+#define PAUSE  "repair-pause"
 
+/* Each attempt costs the active database a checkpoint, so the pause doubles after each failure. */
 constexpr uint64_t RETRY_MS = 60 * MS_PER_S;
+constexpr uint64_t RETRY_MAX_MS = 4 * HOUR_MS;
 constexpr uint64_t REPAIR_MS = 7 * DAY_MS;
 constexpr int END_PAUSE_MS = 20;
 
@@ -34,6 +39,29 @@ find_process(const struct node *n)
     return fd >= 0 && fcntl(fd, F_GETLK, &lock) == 0 && lock.l_type != F_UNLCK ? lock.l_pid : 0;
 }
 
+/* Returns 0 if the last attempt has not failed. */
+static uint64_t
+pause_ms(const struct world *w)
+{
+    OCF_BUF struct buf text = BUF_INIT(FINDING_NUMBER_MAX);
+    uint64_t ms = 0;
+
+    return ocf_entry_get(w->ctx, PAUSE, &text) && parse_number(buf_str(&text), &ms) ? ms : 0;
+}
+
+static void
+note_failure(struct world *w, const struct err *e)
+{
+    OCF_BUF struct buf text = BUF_INIT(ERR_TEXT_MAX);
+
+    buf_adds(&text, NUMBER(MIN(MAX(2 * pause_ms(w), RETRY_MS), RETRY_MAX_MS)));
+    ocf_entry_put(w->ctx, PAUSE, &text);
+    buf_done(&text);
+    buf_adds(&text, e->text);
+    ocf_entry_put(w->ctx, ERROR, &text);
+    ocf_time_note(w->ctx, FAILED);
+}
+
 void
 repair_look(struct node *n, struct notes *ret)
 {
@@ -43,7 +71,7 @@ repair_look(struct node *n, struct notes *ret)
     buf_done(&w->repair_error);
     if (find_process(n) > 0) {
         ret->repair = REPAIR_RUNNING;
-    } else if (ocf_time_since(w->ctx, FAILED, &since_ms) && since_ms < RETRY_MS &&
+    } else if (ocf_time_since(w->ctx, FAILED, &since_ms) && since_ms < pause_ms(w) &&
                ocf_entry_get(w->ctx, ERROR, &w->repair_error)) {
         ret->repair = REPAIR_FAILED;
     }
@@ -70,13 +98,11 @@ work(struct node *n, size_t member, int started_fd)
     log_notice("rewinding the database, because it has records that %s lacks", n->names[member]);
     if (clone_repair(n, member) == 0) {
         log_notice("the database is rewound");
+        ocf_entry_drop(w->ctx, PAUSE);
         _exit(EXIT_SUCCESS);
     }
     log_warning("the database is not rewound: %s", n->e->text);
-    buf_done(&w->repair_error);
-    buf_adds(&w->repair_error, n->e->text);
-    ocf_entry_put(w->ctx, ERROR, &w->repair_error);
-    ocf_time_note(w->ctx, FAILED);
+    note_failure(w, n->e);
     _exit(EXIT_FAILURE);
 }
 
@@ -109,6 +135,6 @@ repair_end(struct node *n)
             return err_set(n->e, ERR_TIMEOUT, "process %d, which rewinds, does not end", pid);
         }
     }
-    ocf_entry_drop(world_of(n)->ctx, FAILED);
+    ocf_entry_drop(world_of(n)->ctx, PAUSE);
     return 0;
 }

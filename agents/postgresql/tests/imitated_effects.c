@@ -408,7 +408,7 @@ save_wal(struct node *n, size_t, struct position, struct position)
 }
 
 static int
-save_data(struct node *n, struct position)
+save_data(struct node *n, size_t, struct position)
 {
     STEP(n);
     ((struct trial *)n->world)->has_saved_data = true;

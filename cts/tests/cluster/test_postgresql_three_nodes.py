@@ -20,6 +20,7 @@ from harness.replicated_postgresql import (
     SETTLE_S,
     active_node,
     sql,
+    stalled,
     wait_healthy,
     without_free_connection,
     written_cluster,
@@ -293,6 +294,56 @@ def test_standby_that_is_far_behind_cannot_take_over(lab, nodes):
         active.write_segments(20)
         until(is_unfit, 30, "the status to refuse the standby", 1)
     standby.sql("SELECT pg_reload_conf()")
+
+
+def test_standby_that_has_paused_its_replay_does_not_block_a_failover(lab, writer, nodes):
+    """It is the only one with the last commits."""
+    active, paused, third = nodes
+    paused.sql("SELECT pg_wal_replay_pause()")
+    with stalled(lab, third.name, [paused.name]):
+        active.write_segments(20)
+        writer.wait_write()
+        active.sh(f"kill -KILL {POSTMASTER}; pcs resource ban {CLONE} {active.name} --promoted")
+        try:
+            writer.wait_served_by(paused.name)
+        finally:
+            active.sh(f"pcs resource clear {CLONE}")
+
+
+def test_standby_takes_over_from_a_full_volume(lab, writer, nodes):
+    active = nodes[0]
+    wal = f"{DATA}/pg_wal"
+    active.sh(f"""ocf-aws stop db; mkdir -p /srv/small; mount -t tmpfs -o size=2G small /srv/small
+        mv {wal} /srv/small; pg ln -s /srv/small/pg_wal {wal}; ocf-aws start db""")
+    assert wait_healthy(lab) == active.name
+    active.sh('mount -o remount,size="$(du -sk /srv/small | cut -f 1)k" /srv/small')
+    try:
+        message = "SELECT pg_logical_emit_message(true, '', repeat('x', 30000000))"
+        until(lambda: active.attempt(f'pg psql -h /tmp -c "{message}"').returncode, 60, "a crash")
+        heir = until(lambda: {active_node(lab)} - {active.name, None}, SETTLE_S, "a failover", 1)
+        writer.wait_served_by(*heir)
+    finally:
+        active.sh("mount -o remount,size=2G /srv/small")
+
+
+def test_settings_from_before_the_upgrade_are_converted(lab, nodes):
+    """A restored volume brings them back."""
+    standby = nodes[1]
+    standby.sh(f"""sed -i /^include_if_exists/d /srv/postgresql-node/node.conf
+        kill -QUIT {POSTMASTER}""")
+    until(lambda: "does not include" in str(failures(lab)), SETTLE_S, "the reason", 1)
+    standby.sh("ocf-aws repair db")
+
+
+def test_standby_gets_its_score_back_after_a_crash_of_the_attribute_daemon(lab, nodes):
+    standby = nodes[1]
+    daemon = standby.sh("pgrep -x pacemaker-attrd")
+    standby.sh(f"kill -KILL {daemon}")
+    until(
+        lambda: standby.attempt("pgrep -x pacemaker-attrd").stdout not in ("", daemon), 60, "attrd"
+    )
+    time.sleep(MONITORS_S)
+    assert wait_healthy(lab) == nodes[0].name
 
 
 def test_standby_catches_up_after_more_than_a_gigabyte(lab, nodes):
