@@ -347,6 +347,7 @@ three_nodes_violate_no_property(void **)
         {"all restored", {.commits = 1, .outages = 2, .restores = 3}},
         {"--force", {.commits = 1, .outages = 2, .forces = 1, .disorders = 1}},
         {"--force and a stop", {.commits = 1, .outages = 1, .stops = 1, .forces = 1}},
+        {"--force and stops", {.outages = 1, .stops = 2, .forces = 1}},
         {"--force and a restore",
          {.commits = 1, .outages = 1, .snapshots = 1, .restores = 1, .forces = 1}},
         {"a DBA", {.commits = 1, .by_hand = 3}},
