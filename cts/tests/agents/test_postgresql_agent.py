@@ -223,7 +223,8 @@ def test_typing_error_fails_only_the_next_start(db: Database, file: str, line: s
     db.stop()
     began = time.monotonic()
     start = db.agent.start("n1", timeout_ms=600000)
-    assert (start.code, file in start.reason) == (FAILED, True)
+    assert (start.code, file in start.stderr) == (FAILED, True)
+    assert "does not start: FATAL" in start.reason
     assert time.monotonic() - began < WAIT_S
     db.stop()
     db.sh(f"sed -i '$d' {DATA}/{file}")
@@ -334,7 +335,7 @@ def prepare_slow_recovery(db: Database, segments: int) -> None:
         db.sql(f"INSERT INTO logged VALUES ({number})", "SELECT pg_switch_wal()")
     wait = f"sleep 1; until [ -e {HOME}/go ]; do sleep 1; done"
     db.sh(f"""pg pg_ctl -D {DATA} -m immediate stop; cp -a {DATA}/pg_wal {HOME}/archive
-        pg touch {DATA}/recovery.signal {HOME}/go""")
+        rm {DATA}/pg_wal/0*; pg touch {DATA}/recovery.signal {HOME}/go""")
     restore = f"restore_command = '{wait}; cp {HOME}/archive/%f %p'"
     db.append("postgresql.conf", restore, "hot_standby = off")
 
@@ -346,7 +347,7 @@ def test_start_waits_for_a_recovery(db: Database) -> None:
 
 
 def test_recovery_that_outlasts_the_start_goes_on(db: Database) -> None:
-    prepare_slow_recovery(db, 25)
+    prepare_slow_recovery(db, 15)
     assert db("start", BRIEF_MS) == OK
     postmaster, codes = db.postmaster, []
 
@@ -356,11 +357,11 @@ def test_recovery_that_outlasts_the_start_goes_on(db: Database) -> None:
 
     until(is_over, WAIT_S, "the end of the recovery", 2)
     assert (codes[0], codes[-1], db.postmaster) == (DEGRADED, OK, postmaster)
-    assert db.sql("SELECT count(*) FROM logged") == "26"
+    assert db.sql("SELECT count(*) FROM logged") == "16"
 
 
 def test_recovery_can_be_stopped(db: Database) -> None:
-    prepare_slow_recovery(db, 25)
+    prepare_slow_recovery(db, 15)
     assert db("start", BRIEF_MS) == OK
     db.sh(f"rm {HOME}/go")
     db.stop()
