@@ -121,7 +121,7 @@ def announce(operator, node, attribute):
 
 
 def change(operator, name, value):
-    how = ["--set-parameter", name, "--parameter-value", value] if value else ["-d", name]
+    how = ["--set-parameter", name, f"--parameter-value={value}"] if value else ["-d", name]
     operator.run("n1", "crm_resource", "--resource", "four-postgres", *how)
 
 
