@@ -77,9 +77,11 @@ offers(const struct ocf_agent *agent, enum ocf_operation operation)
 static int
 act(struct ocf_ctx *ctx)
 {
-    return ctx->agent->act == nullptr || ctx->operation == OCF_OP_VALIDATE
-               ? actions[ctx->operation](ctx)
-               : ctx->agent->act(ctx);
+    if (ctx->agent->act != nullptr && ctx->operation != OCF_OP_VALIDATE) {
+        return ctx->agent->act(ctx);
+    }
+    return ctx->operation < ARRAY_LEN(actions) ? actions[ctx->operation](ctx)
+                                               : PCMK_OCF_UNIMPLEMENT_FEATURE;
 }
 
 static int

@@ -13,7 +13,7 @@
 constexpr int PROC_FILE_MAX = 1024;
 
 /* The lines of postmaster.pid. Source: src/include/utils/pidfile.h */
-enum { PID_LINE, SOCKET_LINE = 4, STATUS_LINE = 7, PID_FILE_LINES };
+enum { PID_LINE = 0, SOCKET_LINE = 4, STATUS_LINE = 7, PID_FILE_LINES = 8 };
 
 /* A process that only polls needs less than this much time of the processor, in clock ticks. */
 constexpr int WORK_TICKS = 50;

@@ -13,6 +13,7 @@
 #include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 
 #define SOURCE_FILE(s)   PATH(RUN_DIRECTORY "/ocf-aws-%u.conf", (s)->port)
@@ -57,35 +58,68 @@ replica_conninfo(const struct replica *r, const char *address, struct buf *ret)
     buf_adds(ret, " tcp_user_timeout=60000 keepalives_idle=10 keepalives_interval=5");
 }
 
+/* The first column of the answer has the source's bytes at a mark. A standby refuses the query. */
+static int
+ask_with_mark(const struct replica *r, const char *address, const struct wal_mark *mark,
+              struct rows **ret, struct err *e)
+{
+    OCF_BUF struct buf conninfo = BUF_INIT(CONNINFO_MAX);
+    OCF_BUF struct buf query = BUF_INIT(CONNINFO_MAX);
+    struct server limited = *r->server;
+
+    limited.deadline = deadline_cap(limited.deadline, ASK_MS);
+    replica_conninfo(r, address, &conninfo);
+    buf_addf(
+        &query,
+        "SELECT encode(pg_read_binary_file('pg_wal/%s', %" PRIu64
+        ", %zu, true), 'hex'), timeline, lsn, "
+        "encode(pg_read_binary_file('pg_wal/' || timeline || '.history', 0, %d, true), 'escape'), "
+        "rtrim(encode(pg_read_binary_file('" RECORD_FILE "', 0, %d, true), 'escape'), E'\\n'), "
+        "system_identifier FROM pg_current_wal_flush_lsn() lsn, "
+        "substr(pg_walfile_name(lsn), 1, 8) timeline, pg_control_system()",
+        mark->hex[0] == '\0' ? "none" : mark->segment.text, mark->offset, strlen(mark->hex) / 2,
+        SMALL_FILE_MAX, SMALL_FILE_MAX);
+    return sql_query(&limited, buf_str(&conninfo), buf_str(&query), ret, e) < 0
+               ? err_prefix(e, "%s", address)
+               : 0;
+}
+
+static bool
+contradicts(const struct rows *answer, const struct wal_mark *mark)
+{
+    const char *theirs = rows_get(answer, 0, 0);
+
+    return theirs[0] != '\0' && strcmp(theirs, mark->hex) != 0;
+}
+
+int
+replica_compare_records(const struct replica *r, const char *address, const struct control *c,
+                        struct position own_end, struct source_view *view, struct err *e)
+{
+    OCF_ROWS struct rows *rows = nullptr;
+
+    if (!position_exists(view->shared) || !position_exists(own_end)) {
+        return 0;
+    }
+    own_end.lsn = MIN(own_end.lsn, view->shared.lsn);
+    const struct wal_mark mark = wal_read_before(r->server, c->segment_size, own_end);
+
+    TRY(ask_with_mark(r, address, &mark, &rows, e));
+    view->shared = contradicts(rows, &mark) ? (struct position){} : view->shared;
+    return 0;
+}
+
 int
 replica_ask(const struct replica *r, const char *address, const struct control *c,
             struct position own_end, struct wal_memory **memory, struct source_view *ret,
             struct err *e)
 {
-    enum { TIMELINE, END, HISTORY, RECORD, MARK, SYSTEM };
-    const struct wal_mark mark = wal_read_mark(r->server, c->segment_size, own_end);
-    OCF_BUF struct buf conninfo = BUF_INIT(CONNINFO_MAX);
-    OCF_BUF struct buf query = BUF_INIT(CONNINFO_MAX);
+    enum { TIMELINE = 1, END, HISTORY, RECORD, SYSTEM };
+    const struct wal_mark mark = wal_read_beginning(r->server, c->segment_size, own_end);
     OCF_ROWS struct rows *rows = nullptr;
-    struct server limited = *r->server;
     uint64_t system = 0;
 
-    limited.deadline = deadline_cap(limited.deadline, ASK_MS);
-    replica_conninfo(r, address, &conninfo);
-    /* A standby refuses these functions. */
-    buf_addf(
-        &query,
-        "SELECT timeline, lsn, "
-        "encode(pg_read_binary_file('pg_wal/' || timeline || '.history', 0, %d, true), 'escape'), "
-        "rtrim(encode(pg_read_binary_file('" RECORD_FILE "', 0, %d, true), 'escape'), E'\\n'), "
-        "encode(pg_read_binary_file('pg_wal/%s', %" PRIu64 ", %zu, true), 'hex'), "
-        "system_identifier FROM pg_current_wal_flush_lsn() lsn, "
-        "substr(pg_walfile_name(lsn), 1, 8) timeline, pg_control_system()",
-        SMALL_FILE_MAX, SMALL_FILE_MAX, mark.hex[0] == '\0' ? "none" : mark.segment.text,
-        mark.offset, strlen(mark.hex) / 2);
-    if (sql_query(&limited, buf_str(&conninfo), buf_str(&query), &rows, e) < 0) {
-        return err_prefix(e, "%s", address);
-    }
+    TRY(ask_with_mark(r, address, &mark, &rows, e));
     *ret =
         (struct source_view){.end.timeline = (uint32_t)hex_value(rows_get(rows, 0, TIMELINE), 8)};
     if (!lsn_parse(rows_get(rows, 0, END), &ret->end.lsn) ||
@@ -95,9 +129,7 @@ replica_ask(const struct replica *r, const char *address, const struct control *
         return err_set(e, ERR_MALFORMED, "%s: the history of the database is damaged", address);
     }
     /* Databases that do not know of each other give their timelines the same number and origin. */
-    const char *theirs = rows_get(rows, 0, MARK);
-
-    if (system == c->system && (theirs[0] == '\0' || strcmp(theirs, mark.hex) == 0)) {
+    if (system == c->system && !contradicts(rows, &mark)) {
         ret->shared = shared_end(ret->end, own_end);
     }
     return 0;

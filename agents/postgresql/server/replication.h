@@ -29,6 +29,12 @@ int replica_ask(const struct replica *r, const char *address, const struct contr
                 struct position own_end, struct wal_memory **memory, struct source_view *ret,
                 struct err *e) OCF_MUST_CHECK;
 
+/*! \brief Clear view->shared if the two databases have other records at the end of what they share.
+ */
+int replica_compare_records(const struct replica *r, const char *address, const struct control *c,
+                            struct position own_end, struct source_view *view,
+                            struct err *e) OCF_MUST_CHECK;
+
 /*! \brief Let the standby connect to an address. \p label is one line for replica_source(). */
 int replica_admit(const struct replica *r, const char *address, const char *label,
                   struct err *e) OCF_MUST_CHECK;

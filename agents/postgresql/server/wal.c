@@ -47,6 +47,9 @@ struct record_header {
 
 static_assert(sizeof(struct page_header) == LONG_HEADER && sizeof(struct record_header) == 24);
 
+/* The first record of a timeline has at least this length. */
+constexpr size_t BEGINNING_BYTES = 42;
+
 /* The record XLOG_SWITCH takes the rest of its segment. */
 constexpr uint8_t SWITCH_INFO = 0x40;
 
@@ -66,8 +69,10 @@ struct reader {
 static void
 reader_done(struct reader *r)
 {
-    base_close_p(&r->fd);
+    const int fd = r->fd;
+
     r->fd = -1;
+    base_close_p(&fd);
 }
 
 /* --- segments --- */
@@ -310,29 +315,48 @@ wal_find_end(const struct server *s, uint64_t segment_size, struct wal_memory **
     return err_set(e, ERR_MALFORMED, "%s/pg_wal has no record", s->data);
 }
 
-struct wal_mark
-wal_read_mark(const struct server *s, uint64_t segment_size, struct position end)
+/* --- marks --- */
+
+static struct wal_mark
+read_bytes(struct reader *r, uint64_t lsn, size_t len)
 {
-    AS_OWNER(s);
-    OCF_READER struct reader r = {
-        .server = s, .timeline = end.timeline, .segment_size = segment_size, .fd = -1};
-    struct wal_mark mark = {};
-    uint8_t bytes[sizeof(mark.hex) / 2];
-    uint64_t previous = 0;
+    struct wal_mark mark = {
+        .segment =
+            segment_at((struct position){.timeline = r->timeline, .lsn = lsn}, r->segment_size),
+        .offset = lsn % r->segment_size};
+    uint8_t bytes[MARK_BYTES];
 
-    if (end.origin == nullptr) {
-        return mark;
-    }
-    uint64_t lsn = end.origin->lsn;
-
-    mark.segment =
-        segment_at((struct position){.timeline = end.timeline, .lsn = lsn}, segment_size);
-    mark.offset = MAX(lsn % segment_size, LONG_HEADER);
-    if (read_record(&r, &lsn, &previous) == RECORD_WHOLE && open_segment(&r, end.origin->lsn) &&
-        pread(r.fd, bytes, sizeof(bytes), (off_t)mark.offset) == sizeof(bytes)) {
-        for (size_t i = 0; i < sizeof(bytes); i++) {
+    if (open_segment(r, lsn) && pread(r->fd, bytes, len, (off_t)mark.offset) == (ssize_t)len) {
+        for (size_t i = 0; i < len; i++) {
             (void)snprintf(mark.hex + 2 * i, 3, "%02x", bytes[i]);
         }
     }
     return mark;
+}
+
+struct wal_mark
+wal_read_beginning(const struct server *s, uint64_t segment_size, struct position end)
+{
+    AS_OWNER(s);
+    OCF_READER struct reader r = {
+        .server = s, .timeline = end.timeline, .segment_size = segment_size, .fd = -1};
+    const uint64_t first = end.origin == nullptr ? 0 : end.origin->lsn;
+    uint64_t lsn = first;
+    uint64_t previous = 0;
+
+    if (first == 0 || read_record(&r, &lsn, &previous) != RECORD_WHOLE) {
+        return (struct wal_mark){};
+    }
+    return read_bytes(&r, first % segment_size == 0 ? first + LONG_HEADER : first, BEGINNING_BYTES);
+}
+
+struct wal_mark
+wal_read_before(const struct server *s, uint64_t segment_size, struct position at)
+{
+    AS_OWNER(s);
+    OCF_READER struct reader r = {
+        .server = s, .timeline = at.timeline, .segment_size = segment_size, .fd = -1};
+    const uint64_t len = MIN(MARK_BYTES, (at.lsn - 1) % segment_size + 1);
+
+    return read_bytes(&r, at.lsn - len, len);
 }

@@ -40,14 +40,21 @@ int wal_add_history(const struct server *s, struct position *p, struct wal_memor
 int wal_find_end(const struct server *s, uint64_t segment_size, struct wal_memory **memory,
                  struct position *ret, struct err *e) OCF_MUST_CHECK;
 
-/* The first bytes of a timeline. They have the time of its promotion. */
+/* More than the record of a shutdown, which has its time and a checksum. */
+constexpr size_t MARK_BYTES = 256;
+
+/* Some bytes of the WAL, which tell two histories apart that have the same positions. */
 struct wal_mark {
     struct segment_name segment;
     uint64_t offset;
-    char hex[2 * 42 + 1]; /* "" if this node lacks them */
+    char hex[2 * MARK_BYTES + 1]; /* "" if this node lacks them */
 };
 
-/*! \brief Read the mark of the timeline of \p end, which must have its ancestry. */
-struct wal_mark wal_read_mark(const struct server *s, uint64_t segment_size, struct position end);
+/*! \brief Read the first record of the timeline of \p end, which has the time of its promotion. */
+struct wal_mark wal_read_beginning(const struct server *s, uint64_t segment_size,
+                                   struct position end);
+
+/*! \brief Read the bytes before a position. */
+struct wal_mark wal_read_before(const struct server *s, uint64_t segment_size, struct position at);
 
 #endif

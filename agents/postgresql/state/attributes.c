@@ -203,7 +203,10 @@ attributes_recall(struct node *n, struct memory *ret)
     return read_memory(&(struct reading){.node = n, .memory = ret, .awaited = ""});
 }
 
-/* Pacemaker deletes the attributes of a node that leaves, so each other node gets a copy. */
+/*
+ * Pacemaker deletes the attributes of a node that leaves, so each other node gets a copy. A
+ * promotion also replaces this node's copy, which may have a consent of the operator.
+ */
 int
 attributes_remember(struct node *n, const struct memory *m, bool is_awaited)
 {
@@ -221,13 +224,14 @@ attributes_remember(struct node *n, const struct memory *m, bool is_awaited)
     memory_format(n, &next, &text);
     ocf_entry_drop(world_of(n)->ctx, WROTE_MEMORY);
     for (size_t i = 0; i < n->n; i++) {
-        TRY(i == n->self ? 0 : write_attribute(n, i, MEMORY(n), buf_str(&text), true));
+        TRY(i == n->self && !is_awaited ? 0
+                                        : write_attribute(n, i, MEMORY(n), buf_str(&text), true));
     }
     struct reading reading = {.node = n, .memory = &next, .awaited = buf_str(&text)};
 
     while (is_awaited) {
         TRY(read_memory(&reading));
-        is_awaited = reading.n_awaited < n->n - 1;
+        is_awaited = reading.n_awaited < n->n;
         TRY(is_awaited ? pause_or_give_up(n, d, MEMORY(n)) : 0);
     }
     note_written(n, WROTE_MEMORY, buf_str(&text));

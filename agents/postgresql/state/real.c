@@ -128,10 +128,16 @@ static int
 ask(struct node *n, size_t member, struct position own_end, struct source_view *ret)
 {
     struct world *w = world_of(n);
+    const char *address = w->addresses[member];
+    enum volume_state volumes = VOLUMES_OWN;
 
     TRY(w->control.segment_size == 0 ? control_read(&w->server, &w->control, n->e) : 0);
-    return replica_ask(&w->replica, w->addresses[member], &w->control, own_end, &w->memory, ret,
-                       n->e);
+    TRY(replica_ask(&w->replica, address, &w->control, own_end, &w->memory, ret, n->e));
+    TRY(review_volumes(n, &volumes));
+    /* A restored primary that somebody has started has other records on the same timeline. */
+    return volumes == VOLUMES_OWN
+               ? 0
+               : replica_compare_records(&w->replica, address, &w->control, own_end, ret, n->e);
 }
 
 static bool
@@ -286,6 +292,7 @@ save_once(struct node *n, size_t member, struct position from, const struct posi
     OCF_BUF struct buf text = BUF_INIT(LINE_LEN);
 
     position_format(&text, from);
+    position_format(&text, to == nullptr ? (struct position){} : *to);
     if (ocf_entry_get(w->ctx, SAVED, &last) && strcmp(buf_str(&last), buf_str(&text)) == 0) {
         return 0;
     }

@@ -525,7 +525,7 @@ start_by_hand(struct trial *t, size_t i)
     }
     database_start(c, i);
     c->truth.is_closed_cleanly &= c->truth.opened != i;
-    if (m->run.server == SERVER_PRIMARY && c->truth.opened != i) {
+    if (m->run.server == SERVER_PRIMARY && (c->truth.opened != i || m->is_restored)) {
         c->truth.excused |= 1U << i;
     }
     return true;
@@ -537,6 +537,8 @@ promote_by_hand(struct trial *t, size_t i)
     if (t->cluster->nodes[i].run.server != SERVER_STANDBY || !spend(&t->cluster->left.by_hand)) {
         return false;
     }
+    /* A snapshot from before the next monitor has no record of this, even on the active node. */
+    t->cluster->truth.excused |= t->cluster->left.snapshots > 0 ? 1U << i : 0;
     database_promote(t->cluster, i, true);
     return true;
 }

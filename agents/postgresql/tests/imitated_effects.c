@@ -3,6 +3,8 @@
 #include "imitation.h"
 #include "nodes_model.h"
 
+#include <sys/param.h>
+
 static struct machine *
 own(const struct node *n)
 {
@@ -189,6 +191,12 @@ ask(struct node *n, size_t member, struct position own_end, struct source_view *
     if (history_end(theirs).timeline != own_end.timeline ||
         theirs == history_until(own(n)->disk.history, first_lsn)) {
         ret->shared = shared_end(ret->end, own_end);
+    }
+    const uint64_t last_lsn = MIN(own_end.lsn, ret->shared.lsn);
+
+    if (own(n)->is_restored && history_until(source->disk.history, last_lsn) !=
+                                   history_until(own(n)->disk.history, last_lsn)) {
+        ret->shared = (struct position){};
     }
     return 0;
 }
@@ -495,7 +503,7 @@ report(struct node *n, const struct report *r)
 
 /* Each other node gets a copy, even one that is off. */
 static int
-remember(struct node *n, const struct memory *m, bool)
+remember(struct node *n, const struct memory *m, bool is_awaited)
 {
     struct running *r = &own(n)->run;
     struct memory_copy copy = {.serial = (uint8_t)m->serial,
@@ -514,7 +522,7 @@ remember(struct node *n, const struct memory *m, bool)
     copy.serial++;
     r->noted_memory = (struct memory_copy){};
     for (size_t i = 0; i < N_NODES; i++) {
-        if (i != n->self) {
+        if (i != n->self || is_awaited) {
             cluster_of(n)->nodes[i].attributes.memory = copy;
             STEP(n);
         }

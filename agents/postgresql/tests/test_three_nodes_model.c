@@ -356,7 +356,7 @@ three_nodes_violate_no_property(void **)
         {"a DBA in disorder", {.commits = 1, .stops = 1, .by_hand = 1, .disorders = 1}},
         {"a DBA and --force", {.commits = 1, .outages = 1, .by_hand = 1, .forces = 1}},
         {"a DBA and a restore",
-         {.commits = 1, .outages = 1, .snapshots = 1, .restores = 1, .by_hand = 1}},
+         {.commits = 1, .outages = 1, .snapshots = 1, .restores = 1, .by_hand = 2}},
         {"a DBA and a pause", {.commits = 1, .by_hand = 1, .pauses = 1, .disorders = 1}},
         {"a DBA and a mishap", {.commits = 1, .by_hand = 1, .mishaps = 1}},
         {"a DBA in an action", {.commits = 1, .stops = 1, .by_hand = 1, .overlaps = 1}},
