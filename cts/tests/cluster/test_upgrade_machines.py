@@ -24,7 +24,8 @@ pytestmark = [pytest.mark.long, pytest.mark.machines]
 
 STEPS = commands("docs/operate/upgrade.md", "In maintenance mode")
 SHOP = "192.168.7.7"
-DATABASES = {"store": ("192.168.7.8", 5433), "db": ("192.168.7.9", 5432)}
+# Each by a resource that has started only when the database takes writes. Its route may start earlier.
+DATABASES = {"store-postgres": ("192.168.7.8", 5433), "db-address": ("192.168.7.9", 5432)}
 SERVICES = {
     "shop": f"--service=systemd:shop --check-port=8080 --ip={SHOP}",
     "store": "--service=postgresql --port=5433 --ip=192.168.7.8"
@@ -129,9 +130,9 @@ def writers(operator):
         operator.write_files(name, *options.split())
         operator.run_aws(name)
         operator.run_on_nodes(name, "xml")
-    for name, (_, port) in DATABASES.items():
+    for resource, (_, port) in DATABASES.items():
         psql = ["runuser", "-u", "postgres", "--", "psql", "-p", str(port), "-c", SCHEMA]
-        operator.run(operator.active(f"{name}-vip"), *psql)
+        operator.run(operator.active(resource), *psql)
     writers = [Writer(operator.lab, *place) for place in DATABASES.values()]
     with ThreadPoolExecutor() as pool:
         jobs = [pool.submit(writer.write) for writer in writers]
