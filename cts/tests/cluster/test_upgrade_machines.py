@@ -53,7 +53,8 @@ class Writer:
 
     def write(self):
         number = 0
-        while not self.end.wait(1):
+        # Each connection starts a process, which takes much of a machine's processor.
+        while not self.end.wait(5):
             number += 1
             if self.ask(f"INSERT INTO t VALUES ({number})").returncode == 0:
                 self.acknowledged.append(number)
