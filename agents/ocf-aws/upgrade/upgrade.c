@@ -71,6 +71,69 @@ plan(struct operation *op, struct xml_document *patch, struct work *ret)
     return STATUS_OK;
 }
 
+/* --- the reports --- */
+
+static const struct report_part *
+node_part_of(const struct operation *op, const char *node)
+{
+    return report_find(snapshot_report(&op->snapshot, node), PART_NODE, "");
+}
+
+/* An earlier version does not report all that this one converts. */
+static bool
+has_current_report(const struct operation *op, const char *node)
+{
+    const struct finding *fact = report_fact(node_part_of(op, node), "version", "ocf-aws");
+
+    return fact != nullptr && strcmp(finding_get(fact, "value"), version_text) == 0;
+}
+
+static bool
+is_own_answer_due(const struct operation *op)
+{
+    const struct report_part *p = node_part_of(op, op->own);
+
+    return overview_has_reporter(&op->o, op->own) &&
+           (p == nullptr || p->is_due ||
+            snapshot_report(&op->snapshot, op->own)->request <
+                report_request(op->o.cib, REPORT_REQUEST_ATTRIBUTE));
+}
+
+/* A busy node answers late, and its last report may be from before the installation. */
+static enum status
+check_nodes(struct operation *op)
+{
+    STEP(operation_check(op));
+    while (is_own_answer_due(op)) {
+        STEP(operation_wait(op, TEXT(op, "the check of this node", "このノードの確認")));
+    }
+    if (!has_current_report(op, op->own)) {
+        return GIVE_UP(op,
+                       "ocf-aws %s has not checked this node; see that instance-health has that "
+                       "version too, and run this command again",
+                       "このノードは ocf-aws %s で確認されていません。instance-health も同じ"
+                       "バージョンであることを確認し、もう一度実行してください",
+                       version_text);
+    }
+    return STATUS_OK;
+}
+
+static const char *
+list_unchecked_nodes(const struct operation *op)
+{
+    const char *nodes = "";
+
+    for (const struct xml_node **n = SELECT(op->o.plan.before, "nodes/node[@type='member']");
+         *n != nullptr; n++) {
+        const char *node = cib_attribute(*n, "name");
+
+        if (!cib_is(*n, "online", "true") || !has_current_report(op, node)) {
+            nodes = pool_add_word(nodes, node);
+        }
+    }
+    return nodes;
+}
+
 /* --- the other nodes --- */
 
 static void
@@ -95,8 +158,6 @@ find_obstacle(struct operation *op)
     for (const struct xml_node **n = SELECT(op->o.plan.before, "nodes/node[@type='member']");
          *n != nullptr; n++) {
         const char *node = cib_attribute(*n, "name");
-        const struct finding *fact = report_fact(
-            report_find(snapshot_report(&op->snapshot, node), PART_NODE, ""), "version", "ocf-aws");
 
         if (!cib_is(*n, "online", "true")) {
             return TEXT(
@@ -105,8 +166,7 @@ find_obstacle(struct operation *op)
                 "起動してください",
                 node);
         }
-        if (!pool_has_word(current, node) &&
-            (fact == nullptr || strcmp(finding_get(fact, "value"), version_text) != 0)) {
+        if (!pool_has_word(current, node) && !has_current_report(op, node)) {
             return TEXT(
                 op,
                 "the configuration stays as it is, because %s has not reported ocf-aws %s; "
@@ -128,7 +188,7 @@ convert_own_files(struct operation *op)
     for (const struct outdated *x = list_steps(op); x->resource != nullptr; x++) {
         STEP(is_own(op, x) ? conversions[x->kind].apply(op, x) : STATUS_OK);
     }
-    STEP(operation_check(op));
+    STEP(check_nodes(op));
     for (const struct outdated *x = list_steps(op); x->resource != nullptr; x++) {
         if (is_own(op, x)) {
             return GIVE_UP(op, "this step has had no effect; see its finding:\n%s",
@@ -188,6 +248,27 @@ resume(struct operation *op)
     return STATUS_OK;
 }
 
+static void
+tell_what_is_left(struct operation *op, const struct work *work)
+{
+    const char *unchecked = list_unchecked_nodes(op);
+
+    if (work->other_nodes[0] != '\0') {
+        TELL(op, "These nodes have files to convert, so run the same command there: %s",
+             "次のノードには変換するファイルがあります。各ノードで同じコマンドを実行してください: "
+             "%s",
+             work->other_nodes);
+    }
+    if (unchecked[0] != '\0') {
+        TELL(op, "This version has not checked these nodes, so run the same command there: %s",
+             "次のノードは、このバージョンで確認されていません。各ノードで同じコマンドを"
+             "実行してください: %s",
+             unchecked);
+    } else if (work->other_nodes[0] == '\0' && (!op->is_dry_run || work->lines[0] == '\0')) {
+        TELL(op, "Nothing is left to convert.", "変換が必要な項目はありません。");
+    }
+}
+
 static enum status
 upgrade(struct operation *op)
 {
@@ -203,7 +284,7 @@ upgrade(struct operation *op)
     op->works_in_maintenance = true;
     STEP(operation_look(op));
     STEP(maintenance_is_unfinished(op->o.cib) ? resume(op) : STATUS_OK);
-    STEP(operation_check(op));
+    STEP(check_nodes(op));
     STEP(plan(op, trial, &work));
     if (work.lines[0] != '\0') {
         SAY(op->t, "To convert, without a restart:\n%s", "再起動せずに変換する項目:\n%s",
@@ -218,14 +299,7 @@ upgrade(struct operation *op)
         STEP(operation_ask_consent(op));
         STEP(convert(op, work.lines, &work));
     }
-    if (work.other_nodes[0] != '\0') {
-        TELL(op, "These nodes have files to convert, so run the same command there: %s",
-             "次のノードには変換するファイルがあります。各ノードで同じコマンドを実行してください: "
-             "%s",
-             work.other_nodes);
-    } else if (!op->is_dry_run || work.lines[0] == '\0') {
-        TELL(op, "Nothing is left to convert.", "変換が必要な項目はありません。");
-    }
+    tell_what_is_left(op, &work);
     return STATUS_OK;
 }
 

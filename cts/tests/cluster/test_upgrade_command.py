@@ -104,13 +104,29 @@ def test_nothing_changes_before_all_nodes_have_the_version_and_the_operator_agre
         assert operator.section("resources") == before
 
 
+def test_node_that_does_not_answer_is_not_judged_by_its_last_report(operator):
+    """Its next monitor is an hour away, which to the command is like a node that is very busy."""
+
+    def monitor_each(interval):
+        op = f'<op id="health-monitor" interval="{interval}"/>'
+        operator.run("n1", "cibadmin", "--modify", "--scope=resources", "--xml-text", op)
+        until(lambda: upgrading.is_at_rest(operator.lab, "n1"), status.SETTLE_S, "the monitor", 1)
+
+    monitor_each("1h")
+    try:
+        said = operator.verb("n1", "upgrade", "--dry-run", "--timeout=0", code=REFUSED)
+    finally:
+        monitor_each("10s")
+    assert "while waiting for the check of this node" in said
+
+
 def test_all_nodes_may_run_it_at_once_and_nothing_restarts(operator):
     with upgrading.undisturbed(operator.lab):
         said = operator.at_once("upgrade", "--yes")
         assert sum("converting the configuration" in each for each in said) == 1
         assert_converted(operator)
         assert 'provider="heartbeat" type="Filesystem"' not in operator.section("resources")
-        assert "To convert" not in operator.verb("n1", "upgrade")
+        assert "Nothing is left" in operator.verb("n1", "upgrade")
 
 
 def test_killed_command_is_reported_and_finished_on_another_node(old):
@@ -179,4 +195,6 @@ def test_node_that_is_away_is_awaited(old):
     assert "cannot ask the cluster" in old.verb(standby, "upgrade", "--yes", code=WRONG_CALL)
     old.run(active, "pcs", "resource", "meta", "web-service", "aws-ignore-findings=upgrade-needed")
     assert "upgrade-needed" not in problems(old, active)
-    assert "Nothing is left" in old.verb(active, "upgrade")
+    said = old.verb(active, "upgrade")
+    assert "To convert" not in said and "Nothing is left" not in said
+    assert f"has not checked these nodes, so run the same command there: {standby}" in said
