@@ -131,6 +131,8 @@ def writers(operator):
         operator.write_files(name, *options.split())
         operator.run_aws(name)
         operator.run_on_nodes(name, "xml")
+    # The monitors of three services would leave a machine no time for its checks.
+    machines.stretch_cluster(operator.lab, "n2")
     for resource, (_, port) in DATABASES.items():
         psql = ["runuser", "-u", "postgres", "--", "psql", "-p", str(port), "-c", SCHEMA]
         operator.run(operator.active(resource), *psql)
