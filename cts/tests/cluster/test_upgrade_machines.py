@@ -153,6 +153,8 @@ def fail_over(operator, writers):
         if operator.roles(name)[0] != active:
             operator.verb(active, "switchover", name, "--to", active)
             wait_for_standbys(operator)
+    # A busy machine takes one action at a time, so the lost node could be back before the last promotion.
+    operator.lab.control.settings(start_fails="Server.InsufficientInstanceCapacity")
     operator.lab.kill(active)
     assert [writer.lost() for writer in writers] == [set(), set()]
     setup.served_by(operator.lab, "client", f"http://{SHOP}:8080/")
