@@ -23,7 +23,8 @@ pytestmark = [pytest.mark.long, pytest.mark.machines]
 
 STEPS = commands("docs/operate/upgrade.md", "In maintenance mode")
 SHOP = "192.168.7.7"
-DATABASES = {"store": ("192.168.7.8", 5433), "db": ("192.168.7.9", 5432)}
+# Each by a resource that has started only when the database takes writes. Its route may start earlier.
+DATABASES = {"store-postgres": ("192.168.7.8", 5433), "db-address": ("192.168.7.9", 5432)}
 SERVICES = {
     "shop": f"--service=systemd:shop --check-port=8080 --ip={SHOP}",
     "store": "--service=postgresql --port=5433 --ip=192.168.7.8"
@@ -51,7 +52,8 @@ class Writer:
 
     def write(self):
         number = 0
-        while not self.end.wait(1):
+        # Each connection starts a process, which takes much of a machine's processor.
+        while not self.end.wait(5):
             number += 1
             if self.ask(f"INSERT INTO t VALUES ({number})").returncode == 0:
                 self.acknowledged.append(number)
@@ -126,9 +128,11 @@ def writers(operator):
         operator.write_files(name, *options.split())
         operator.run_aws(name)
         operator.run_on_nodes(name, "xml")
-    for name, (_, port) in DATABASES.items():
+    # The monitors of three services would leave a machine no time for its checks.
+    machines.stretch_cluster(operator.lab, "n2")
+    for resource, (_, port) in DATABASES.items():
         psql = ["runuser", "-u", "postgres", "--", "psql", "-p", str(port), "-c", SCHEMA]
-        operator.run(operator.active(f"{name}-vip"), *psql)
+        operator.run(operator.active(resource), *psql)
     writers = [Writer(operator.lab, *place) for place in DATABASES.values()]
     with ThreadPoolExecutor() as pool:
         jobs = [pool.submit(writer.write) for writer in writers]
@@ -146,6 +150,8 @@ def fail_over(operator, writers):
         if operator.roles(name)[0] != active:
             operator.verb(active, "switchover", name, "--to", active)
             wait_for_standbys(operator)
+    # A busy machine takes one action at a time, so the lost node could be back before the last promotion.
+    operator.lab.control.settings(start_fails="Server.InsufficientInstanceCapacity")
     operator.lab.kill(active)
     assert [writer.lost() for writer in writers] == [set(), set()]
     setup.served_by(operator.lab, "client", f"http://{SHOP}:8080/")
