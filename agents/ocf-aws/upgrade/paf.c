@@ -118,6 +118,10 @@ paf_use_own_agent(struct operation *op, const struct outdated *x, struct xml_doc
     STEP(convert_parameters(op, db, patch));
     xml_set_attribute(patch_place(patch, db), "provider", "aws");
     xml_set_attribute(patch_place(patch, db), "type", "postgresql");
+    /* The database of 0.2.0 has none. */
+    if (xml_select(db, "meta_attributes/*[@name='migration-threshold']") == nullptr) {
+        patch_setting(patch, db, "meta_attributes", "migration-threshold", "3");
+    }
     convert_operations(db, patch);
     convert_orders(op->o.cib, patch);
     remove_all(patch, SELECT(db, PARAMETERS "[@name='pghost'] | "
