@@ -26,12 +26,21 @@ require_untorn() {
         --ja "何も変更していません。テーブル空間のボリュームだけがリストアされたため、データに整合性がありません。元のボリュームをアタッチするか、別のノードを使ってください。スナップショットの後にこのデータベースを起動していなければ、代わりに $tablespace_volumes を削除します。"
 }
 
+call_agent() {
+    OCF_RESOURCE_INSTANCE=db OCF_RESKEY_pgdata=$data OCF_RESKEY_bindir=$programs OCF_RESKEY_nodes=$nodes \
+        OCF_RESKEY_socketdir=$(parameter socketdir || echo "$sockets") OCF_RESKEY_CRM_meta_on_node=$name \
+        "$native_agent" "$1"
+}
+
 resume_of_three() {
     [ -z "$1" ] || begin_changes
-    code=0
-    reason=$(OCF_RESOURCE_INSTANCE=db OCF_RESKEY_pgdata=$data OCF_RESKEY_bindir=$programs OCF_RESKEY_nodes=$nodes \
-        OCF_RESKEY_socketdir=$(parameter socketdir || echo "$sockets") OCF_RESKEY_CRM_meta_on_node=$name \
-        "$native_agent" "${1:+force-}resume") || code=$?
+    # The cluster restarts a database whose promotion was refused, just when the operator sees the reason.
+    for _ in $(seq 20); do
+        code=0
+        reason=$(call_agent "${1:+force-}resume") || code=$?
+        [ "$code" = 7 ] || break
+        sleep 1
+    done
     case $code:$reason in
     0:*) begin_changes ;;
     1:?*) refuse "$reason" ;;
