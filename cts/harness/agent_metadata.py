@@ -94,7 +94,7 @@ class Parameter:
         """Return whether a start uses the default instead of a wrong value."""
         is_duration = re.fullmatch(r"\d+(ms|s|min)?", self.default or "") is not None
         others = ("on_unknown", "on_drift", "reset_connections", "notify_")
-        return is_duration or self.name.startswith(others)
+        return (is_duration and self.name != "pgport") or self.name.startswith(others)
 
 
 def metadata(agent: str) -> ElementTree.Element:

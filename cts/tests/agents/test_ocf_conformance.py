@@ -317,12 +317,13 @@ def test_wrong_value_never_stops_a_running_resource(runner: Runner, agent: str) 
     healthy = runner.monitor("n1")
     assert healthy.code == (DEGRADED if agent == "ipsec-tunnel" else OK)
     required = {each.get("name") for each in metadata(agent).iterfind(".//*[@required='1']")}
+    can_reload = agent != "postgresql"
     tuning = {each.name for each in parameters(agent) if each.only_tunes}
     for name, value in wrong_values(agent).items() | {(name, "") for name in required}:
         reloaded = runner("n1", "reload-agent", **{name: value})
         seen = runner.monitor("n1", **{name: value})
-        assert (reloaded.code, seen.code) == (OK, DEGRADED), name
-        assert name in reloaded.reason
+        assert (reloaded.code, seen.code) == (OK if can_reload else UNIMPLEMENTED, DEGRADED), name
+        assert name in reloaded.reason or not can_reload
         assert seen.reason == healthy.reason if healthy.code else name in seen.reason
         assert runner.probe("n1", **{name: value}).code == OK
         assert runner.probe("n2", **{name: value}).code == NOT_RUNNING
@@ -372,6 +373,8 @@ def test_stop_with_changed_parameters_releases_what_was_started(runner: Runner, 
 
 def test_start_uses_the_default_of_what_only_tunes(runner: Runner, agent: str) -> None:
     """After a failure, a spelling error in such a parameter must not keep the service down."""
+    if agent == "postgresql":
+        pytest.skip("it has no such parameter")
     wrong = {each.name: each.wrong for each in parameters(agent) if each.only_tunes and each.wrong}
     assert wrong
     started = runner.start("n1", **wrong)

@@ -335,7 +335,7 @@ def prepare_slow_recovery(db: Database, segments: int) -> None:
         db.sql(f"INSERT INTO logged VALUES ({number})", "SELECT pg_switch_wal()")
     wait = f"sleep 1; until [ -e {HOME}/go ]; do sleep 1; done"
     db.sh(f"""pg pg_ctl -D {DATA} -m immediate stop; cp -a {DATA}/pg_wal {HOME}/archive
-        rm {DATA}/pg_wal/0*; pg touch {DATA}/recovery.signal {HOME}/go""")
+        ls {DATA}/pg_wal/0* | tail -n +2 | xargs rm; pg touch {DATA}/recovery.signal {HOME}/go""")
     restore = f"restore_command = '{wait}; cp {HOME}/archive/%f %p'"
     db.append("postgresql.conf", restore, "hot_standby = off")
 
