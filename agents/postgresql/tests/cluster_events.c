@@ -537,8 +537,6 @@ promote_by_hand(struct trial *t, size_t i)
     if (t->cluster->nodes[i].run.server != SERVER_STANDBY || !spend(&t->cluster->left.by_hand)) {
         return false;
     }
-    /* A snapshot from before the next monitor has no record of this, even on the active node. */
-    t->cluster->truth.excused |= t->cluster->left.snapshots > 0 ? 1U << i : 0;
     database_promote(t->cluster, i, true);
     return true;
 }
