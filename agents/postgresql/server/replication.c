@@ -235,6 +235,21 @@ replica_detach(const struct replica *r, struct err *e)
 
 /* --- start and promotion --- */
 
+/* Pacemaker keeps only the beginning of a reason, so the setting must come early in it. */
+static int
+name_wrong_setting(const char *output, struct err *e)
+{
+    static const char level[] = "LOG:  ";
+    const char *cause = strstr(output, level);
+
+    if (cause == nullptr) {
+        return e->code;
+    }
+    cause += strlen(level);
+    return err_set(e, ERR_SERVICE, "PostgreSQL does not start: %.*s", (int)strcspn(cause, "\n"),
+                   cause);
+}
+
 int
 replica_start(const struct replica *r, struct err *e)
 {
@@ -243,8 +258,10 @@ replica_start(const struct replica *r, struct err *e)
     struct server brief = *s;
     struct err why = {};
 
-    TRY(OWNER_RUN(s, &source, e, PATH("%s/postgres", s->programs), "-C", "primary_conninfo", "-D",
-                  s->data));
+    if (OWNER_RUN(s, &source, e, PATH("%s/postgres", s->programs), "-C", "primary_conninfo", "-D",
+                  s->data) < 0) {
+        return name_wrong_setting(buf_str(&source), e);
+    }
     if (strchr(buf_str(&source), '=') != nullptr || strstr(buf_str(&source), "://") != nullptr) {
         (void)err_set(e, ERR_CONFLICT, "the configuration in %s sets primary_conninfo", s->data);
         return err_advise(e, "remove it; after a restore, run: ocf-aws repair SERVICE");
