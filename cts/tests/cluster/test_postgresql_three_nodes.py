@@ -55,12 +55,12 @@ def cluster(agents, tmp_path_factory):
         yield running
 
 
-@pytest.fixture
+@pytest.fixture(scope="module")
 def lab(cluster):
     return cluster[0]
 
 
-@pytest.fixture
+@pytest.fixture(scope="module")
 def writer(cluster):
     return cluster[1]
 

@@ -137,4 +137,4 @@ def test_three_nodes_leave_paf_without_a_restart(agents: Path, tmp_path: Path, c
             for node in others:
                 operator.reboot(node)
                 writer.wait_served_by(wait_healthy(lab))
-            assert writer.observe("switchover", switch_over).lost == []
+            assert writer.observe("planned move").lost == []

@@ -271,6 +271,8 @@ def test_change(name: str) -> None:
 )
 def test_zones_of_replicated_data(record: str, zones: str, shared: str | None) -> None:
     root = snapshot(record)
+    for part in root.iterfind("report/part"):
+        part[:] = [finding for finding in part if finding.get("kind") != "zone"]
     for number, zone in enumerate(zones, 1):
         part = root.find(f"report[@node='n{number}']/part[@kind='node']")
         ET.SubElement(part, "finding", id="fact", kind="zone", value=zone)
