@@ -35,16 +35,18 @@ POSTMASTER = f"$(head -n 1 {DATA}/postmaster.pid)"
 # Both monitors run twice in this time.
 MONITORS_S = 13
 RESTART = "ocf-aws stop db; ocf-aws start db"
+# A job in the background must not keep the output of its command.
+DETACH = "exec >/dev/null 2>&1 </dev/null"
 # Each recovery gets a hundredth of the time at first, as if it had much more to replay.
-SLOW_RECOVERY = """
+SLOW_RECOVERY = f"""{DETACH}
 while [ -e /tmp/slow ]; do
-    pid=$(pgrep -u postgres -f '^postgres: .*startup') || { sleep 0.05; continue; }
+    pid=$(pgrep -u postgres -f '^postgres: .*startup') || {{ sleep 0.05; continue; }}
     end=$(($(date +%s) + 150))
     while [ -e /tmp/slow ] && [ "$(date +%s)" -lt "$end" ] && kill -STOP $pid; do
         sleep 1; kill -CONT $pid; sleep 0.005
     done
     while [ -e /tmp/slow ] && kill -0 $pid; do sleep 1; done
-done >/dev/null 2>&1 </dev/null &
+done &
 """
 
 
@@ -138,7 +140,7 @@ def test_consumer_that_confirms_nothing_does_not_hold_up_a_switchover(lab, write
         sql(lab, node.name, "ALTER SYSTEM SET wal_level = logical")
     active.sh(RESTART)
     consumer = "pg env PGOPTIONS=--wal_sender_timeout=0 pg_recvlogical -h /tmp -d postgres -S cdc"
-    active.sh(f"{consumer} --create-slot; {consumer} --start -nf - >/dev/null 2>&1 </dev/null &")
+    active.sh(f"{consumer} --create-slot; {DETACH}; {consumer} --start -nf - &")
     streams = "SELECT 1 FROM pg_stat_replication WHERE usename = 'postgres' AND state = 'streaming'"
     until(lambda: active.sql(streams), SETTLE_S, "the consumer")
     pid = active.sh("pgrep -u postgres -x pg_recvlogical").strip()
@@ -249,8 +251,8 @@ def test_promotion_does_not_wait_for_the_removal_of_spare_segments(nodes):
     first = (int(current[8:16], 16) << 8) + int(current[16:], 16) + 5
     later = range(first, first + 500)
     names = " ".join(f"{current[:8]}{n >> 8:08X}{n & 255:08X}" for n in later)
-    heir.sh(f"""cd {DATA}/pg_wal; pg truncate -s 16M old
-        for name in {names}; do ln old $name; done; rm old""")
+    # PostgreSQL reuses some of them, so they cannot be links to one file.
+    heir.sh(f"cd {DATA}/pg_wal; pg truncate -s 16M {names}")
     with appended([heir], "log_min_messages = debug2"):
         heir.sql("SELECT pg_reload_conf()")
         nodes[0].sh(f"ocf-aws switchover db --force --to {heir.name}")
