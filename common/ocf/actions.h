@@ -14,6 +14,9 @@ int ocf_reload(struct ocf_ctx *ctx);
 int ocf_stop(struct ocf_ctx *ctx);
 int ocf_validate(struct ocf_ctx *ctx);
 
+/*! \brief After a stop that has succeeded: forget its parameters, or warn that it had none. */
+void ocf_end_stop(const struct ocf_ctx *ctx);
+
 /*
  * The agent stores the parameters of a running resource. If somebody then sets a parameter to an
  * invalid value, the agent keeps using the stored parameters until the value is corrected.

@@ -78,7 +78,12 @@ static int
 act(struct ocf_ctx *ctx)
 {
     if (ctx->agent->act != nullptr && ctx->operation != OCF_OP_VALIDATE) {
-        return ctx->agent->act(ctx);
+        int code = ctx->agent->act(ctx);
+
+        if (ctx->operation == OCF_OP_STOP && code == PCMK_OCF_OK) {
+            ocf_end_stop(ctx);
+        }
+        return code;
     }
     return ctx->operation < ARRAY_LEN(actions) ? actions[ctx->operation](ctx)
                                                : PCMK_OCF_UNIMPLEMENT_FEATURE;

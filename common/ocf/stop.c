@@ -30,6 +30,21 @@ lacks_parameters(const struct ocf_ctx *ctx)
     return needs_any;
 }
 
+void
+ocf_end_stop(const struct ocf_ctx *ctx)
+{
+    struct err e = {};
+
+    ocf_entry_drop(ctx, OCF_PARAMS_KEY);
+    if (lacks_parameters(ctx)) {
+        (void)err_set(&e, ERR_PARAM, "the stop got no parameters, and none are stored");
+        (void)err_advise(&e, "remove its address or service by hand");
+        ocf_warn(ctx, "may still be active", &e);
+    } else {
+        log_notice("stop: released");
+    }
+}
+
 int
 ocf_stop(struct ocf_ctx *ctx)
 {
@@ -57,13 +72,6 @@ ocf_stop(struct ocf_ctx *ctx)
     ctx->deadline = whole;
     restart_note_stop(ctx);
     ocf_follow_connections(ctx);
-    ocf_entry_drop(ctx, OCF_PARAMS_KEY);
-    if (is_blind) {
-        (void)err_set(&e, ERR_PARAM, "the stop got no parameters, and none are stored");
-        (void)err_advise(&e, "remove its address or service by hand");
-        ocf_warn(ctx, "may still be active", &e);
-    } else {
-        log_notice("stop: released");
-    }
+    ocf_end_stop(ctx);
     return PCMK_OCF_OK;
 }
