@@ -224,6 +224,7 @@ def healthy_active_node(lab: Lab) -> str | None:
     """Return the active node if all others replicate from it and could be promoted; otherwise None."""
     nodes = set(lab.topology.nodes)
     query = "SELECT lower(application_name) FROM pg_stat_replication WHERE state = 'streaming'"
+    query += " AND usename = 'replicator'"
     try:
         status = lab.cluster()
         active = promoted(status)
