@@ -315,6 +315,42 @@ wal_find_end(const struct server *s, uint64_t segment_size, struct wal_memory **
     return err_set(e, ERR_MALFORMED, "%s/pg_wal has no record", s->data);
 }
 
+/* --- the rest of a record that was never finished --- */
+
+bool
+wal_has_long_tail(const struct server *s, uint64_t segment_size, struct position end)
+{
+    AS_OWNER(s);
+    OCF_READER struct reader r = {
+        .server = s, .timeline = end.timeline, .segment_size = segment_size, .fd = -1};
+    uint64_t lsn = end.lsn;
+    uint64_t previous = 0;
+
+    return read_record(&r, &lsn, &previous) == RECORD_NONE &&
+           lsn / segment_size != end.lsn / segment_size;
+}
+
+int
+wal_cut_tail(const struct server *s, uint64_t segment_size, struct position end, struct err *e)
+{
+    AS_OWNER(s);
+    OCF_READER struct reader r = {
+        .server = s, .timeline = end.timeline, .segment_size = segment_size, .fd = -1};
+    const char *path = PATH("%s/pg_wal/%s", s->data, segment_at(end, segment_size).text);
+    const uint32_t no_length = 0;
+
+    if (!wal_has_long_tail(s, segment_size, end) || !load(&r, &end.lsn)) {
+        return 0;
+    }
+    OCF_CLOSE int fd = open(path, O_WRONLY | O_CLOEXEC | O_NONBLOCK);
+
+    return fd < 0 ||
+                   pwrite(fd, &no_length, sizeof(no_length), (off_t)(end.lsn % segment_size)) < 0 ||
+                   fdatasync(fd) < 0
+               ? file_error("write", path, e)
+               : 0;
+}
+
 /* --- marks --- */
 
 static struct wal_mark

@@ -40,6 +40,13 @@ int wal_add_history(const struct server *s, struct position *p, struct wal_memor
 int wal_find_end(const struct server *s, uint64_t segment_size, struct wal_memory **memory,
                  struct position *ret, struct err *e) OCF_MUST_CHECK;
 
+/*! \brief Whether an unfinished record follows the end, and reaches the end of its segment. */
+bool wal_has_long_tail(const struct server *s, uint64_t segment_size, struct position end);
+
+/*! \brief Erase the length of such a record, in a server that is down. It is no commit. */
+int wal_cut_tail(const struct server *s, uint64_t segment_size, struct position end,
+                 struct err *e) OCF_MUST_CHECK;
+
 /* More than the record of a shutdown, which has its time and a checksum. */
 constexpr size_t MARK_BYTES = 256;
 

@@ -97,6 +97,7 @@ read_data(struct node *n, struct data_view *ret)
 
     TRY(control_read(&w->server, &w->control, n->e));
     TRY(data_read(&w->server, &w->control, &w->memory, ret, n->e));
+    w->end = ret->end;
     if (ocf_time_since(w->ctx, RESTARTED, &since_ms) && since_ms < STAND_BACK_MS &&
         ret->state == DATA_STANDBY) {
         ret->state = DATA_UNCLEAN;
@@ -238,11 +239,31 @@ keep_closed(struct node *n)
     return data_set_for_standby(&world_of(n)->server, true, n->e);
 }
 
+/*
+ * A standby that has read the beginning of a record asks its source for the next segment. If a new
+ * timeline has begun before that record, it waits until the source has written so far.
+ */
+static int
+drop_long_tail(struct node *n)
+{
+    struct world *w = world_of(n);
+    struct data_view data = {};
+
+    TRY(shut_down(n));
+    TRY(read_data(n, &data));
+    TRY(wal_cut_tail(&w->server, w->control.segment_size, data.end, n->e));
+    return start_standby(n);
+}
+
 static int
 admit(struct node *n, size_t member, uint32_t timeline)
 {
     struct world *w = world_of(n);
 
+    if (timeline != w->end.timeline &&
+        wal_has_long_tail(&w->server, w->control.segment_size, w->end)) {
+        TRY(drop_long_tail(n));
+    }
     return replica_admit(&w->replica, w->addresses[member],
                          PATH("%s %" PRIu32, n->names[member], timeline), n->e);
 }

@@ -14,6 +14,7 @@ struct world {
     struct replica replica;
     char addresses[NODES_MAX][ADDR_TEXT_MAX];
     struct control control; /* as the last read of the data has found it */
+    struct position end;    /* likewise */
     struct look look;       /* the last one */
     struct wal_memory *memory;
     struct buf repair_error;
