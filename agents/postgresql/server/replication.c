@@ -263,14 +263,14 @@ replica_start(const struct replica *r, struct err *e)
         return name_wrong_setting(buf_str(&source), e);
     }
     if (strchr(buf_str(&source), '=') != nullptr || strstr(buf_str(&source), "://") != nullptr) {
-        (void)err_set(e, ERR_CONFLICT, "the configuration in %s sets primary_conninfo", s->data);
-        return err_advise(e, "remove it; after a restore, run: ocf-aws repair SERVICE");
+        (void)err_set(e, ERR_CONFLICT, "the settings have primary_conninfo");
+        return err_advise(e, "remove it, or run: ocf-aws repair SERVICE");
     }
     if (OWNER_RUN(s, nullptr, e, PATH("%s/postgres", s->programs), "-C", INCLUDED, "-D", s->data) <
         0) {
-        (void)err_set(e, ERR_CONFLICT, "the configuration in %s does not include %s", s->data,
-                      SOURCE_FILE(s));
-        return err_advise(e, "add it with include_if_exists, or run: ocf-aws repair SERVICE");
+        (void)err_set(e, ERR_CONFLICT, "the settings lack an include");
+        (void)err_add_detail(e, "include_if_exists '%s'", SOURCE_FILE(s));
+        return err_advise(e, "run: ocf-aws repair SERVICE");
     }
     TRY(data_set_for_standby(s, true, e));
     TRY(server_launch(s, (const char *const[]){nullptr}, e));

@@ -333,7 +333,7 @@ def test_settings_from_before_the_upgrade_are_converted(lab, nodes):
     standby = nodes[1]
     standby.sh(f"""sed -i /^include_if_exists/d /srv/postgresql-node/node.conf
         kill -QUIT {POSTMASTER}""")
-    until(lambda: "does not include" in str(failures(lab)), SETTLE_S, "the reason", 1)
+    until(lambda: "lack an include" in str(failures(lab)), SETTLE_S, "the reason", 1)
     standby.sh("ocf-aws repair db")
 
 
