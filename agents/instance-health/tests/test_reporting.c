@@ -20,10 +20,12 @@ static void
 next_monitor_makes_up_for_a_first_deep_one_without_the_cib(void **state)
 {
     static const struct ocf_agent agent = {.metadata = {.name = "instance-health"}};
-    const struct fake *f = *state;
-    struct ocf_ctx ctx = {.agent = &agent, .instance = "health", .operation = OCF_OP_MONITOR};
+    struct fake *f = *state;
+    FAKE_INSTANCE ctx = {};
 
-    cache_open(&ctx.cache, f->dir);
+    fake_instance_init(f, &ctx, &agent);
+    FAKE_SCRIPT(f, IMDS_GIVES_TOKEN,
+                IMDS_GIVES("/latest/meta-data/placement/availability-zone", "ap-northeast-1a"));
     assert_int_equal(setenv("OCF_RESKEY_CRM_meta_on_node", "n1", 1), 0);
     fake_program("attrd_updater", "exit 0");
     fake_program("cibadmin", "echo \"" CIB "\"");
@@ -32,7 +34,6 @@ next_monitor_makes_up_for_a_first_deep_one_without_the_cib(void **state)
     assert_false(publishes(&ctx, true));
     fake_program("cibadmin", "echo \"" CIB "\"");
     assert_true(publishes(&ctx, false));
-    cache_close(&ctx.cache);
 }
 
 int

@@ -151,25 +151,6 @@ remember_standbys(struct membership *m, size_t self)
     return true;
 }
 
-enum answer
-may_follow(const struct membership *m, size_t self, const struct position *shared)
-{
-    struct position end = m->members[self].end;
-
-    if (m->members[self].record.state == RECORD_STRAY) {
-        return ANSWER_NO;
-    }
-    if (shared != nullptr) {
-        return includes(*shared, end) ? ANSWER_YES : ANSWER_NO;
-    }
-    /* After --force, a member that was not seen on this timeline may have another of its number. */
-    if (is_stray(&m->members[self].record) || end.timeline != m->latest.timeline ||
-        end.timeline != m->members[self].had.timeline) {
-        return ANSWER_UNKNOWN;
-    }
-    return m->unfollowed == NO_MEMBER || includes(m->latest, end) ? ANSWER_YES : ANSWER_UNKNOWN;
-}
-
 /* --- two nodes --- */
 
 static enum standby_verdict

@@ -76,14 +76,6 @@ void remember_promotion(struct membership *m, size_t self);
  */
 bool remember_standbys(struct membership *m, size_t self);
 
-/*!
- * \brief Whether the active database has all records of a standby
- *
- * \param[in] shared  as in struct rewind_facts; NULL if the active database was not asked. Only
- *                    then can the answer be unknown.
- */
-enum answer may_follow(const struct membership *m, size_t self, const struct position *shared);
-
 /* --- two nodes --- */
 
 /* What the active database knows about its standby. */

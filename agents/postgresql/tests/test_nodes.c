@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* The rows of docs/develop/replication.md for two and three nodes, asked as the shell asks them. */
+/* The rows of docs/develop/replication.md for two and three nodes. */
 #include "tests/harness.h"
 
 #include "decide/question.h"
+#include "rules/nodes.h"
 
 constexpr int FACTS_MAX = 12;
 
@@ -11,11 +12,6 @@ constexpr int FACTS_MAX = 12;
 #define B    "00000001-0000000003000200"
 #define C    "00000001-0000000003000300"
 #define NEXT "00000002-0000000003000180"
-
-#define CLUSTER       "self=n2", "nodes=n1=10.0.2.10 n2=10.0.4.10 n3=10.0.6.10"
-#define ALL_AT(p)     "n1 " p "\nn2 " p "\nn3 " p
-#define SEEN(p)       p " - n1=" p " n2=" p " n3=" p
-#define PROMOTED(who) A " " who " n1=" A " n2=" A " n3=" A
 
 /* The records of a stray, of a promotion at A, and of a later one at the same place. */
 #define STRAY  "stray:0:n1:"
@@ -96,94 +92,136 @@ rewind_removes_only_unacknowledged_records(void **)
           "record=");
 }
 
+/* Three members, and what the cluster remembers of them. A text that is not set is empty. */
+struct three {
+    const char *ends[3];
+    const char *records[3];
+    const char *had[3];
+    const char *latest;
+    bool is_restored[3];
+    bool is_first_unfollowed;
+};
+
+#define SEEN(p) .latest = (p), .had = {(p), (p), (p)}
+
+static struct position
+position_of(const char *text, struct wal_memory **memory)
+{
+    struct position p = {};
+
+    assert_true(position_parse(text == nullptr ? "" : text, memory, &p));
+    return p;
+}
+
+static struct membership
+membership_of(const struct three *t, struct member members[3], struct wal_memory **memory)
+{
+    for (size_t i = 0; i < 3; i++) {
+        members[i] = (struct member){.end = position_of(t->ends[i], memory),
+                                     .had = position_of(t->had[i], memory),
+                                     .is_restored = t->is_restored[i]};
+        assert_true(promotion_parse(t->records[i] == nullptr ? "" : t->records[i], memory,
+                                    &members[i].record));
+    }
+    return (struct membership){.members = members,
+                               .n = 3,
+                               .latest = position_of(t->latest, memory),
+                               .unfollowed = t->is_first_unfollowed ? 0 : NO_MEMBER};
+}
+
+/* The second member asks. */
 static void
 one_of_three_is_promoted_only_with_all_commits(void **)
 {
-    static const struct row rows[] = {
-        {"the newer of two", "yes " B " n2 n1= n2=" B " n3=" A, {nullptr}},
-        {"the older of two", "newer n2", {"self=n3"}},
-        {"a later timeline", "newer n1", {"positions=n1 " NEXT "\nn2 " B "\nn3 " C}},
-        {"a stray is absent",
-         "yes " B " n2 n1= n2=" B " n3=" A,
-         {"positions=n1 " NEXT "\nn2 " B "\nn3 " A, "records=n1 " STRAY}},
-        {"a stray is no second node",
-         "missing n1 n3",
-         {"positions=n1 " NEXT "\nn2 " B, "records=n1 " STRAY}},
-        {"nor a third", "missing n1", {"positions=" ALL_AT(A), "records=n1 " STRAY, "seen="}},
-        {"this one is a stray", "stray", {"records=n2 " STRAY}},
-        {"a forced stray", "yes " B " n2 n1= n2= n3=", {"records=n2 " STRAY, "forced=" B}},
+    static const struct {
+        const char *name;
+        enum promote_verdict verdict;
+        const char *forced;
+        struct three facts;
+    } rows[] = {
+        {"the newer of two", PROMOTE_YES, "", {{"", B, A}, SEEN(A)}},
+        {"the older of two", PROMOTE_NO_NEWER, "", {{"", A, B}, SEEN(A)}},
+        {"a later timeline", PROMOTE_NO_NEWER, "", {{NEXT, C, B}, SEEN(A)}},
+        {"a stray is absent", PROMOTE_YES, "", {{NEXT, B, A}, {STRAY}, SEEN(A)}},
+        {"a stray is no second node", PROMOTE_NO_MISSING, "", {{NEXT, B}, {STRAY}, SEEN(A)}},
+        {"nor a third", PROMOTE_NO_MISSING, "", {.ends = {A, A, A}, .records = {STRAY}}},
+        {"this one is a stray", PROMOTE_NO_STRAY, "", {{"", B, A}, {"", STRAY}, SEEN(A)}},
+        {"a forced stray", PROMOTE_YES, B, {{"", B, A}, {"", STRAY}, SEEN(A)}},
         {"given up, with more records",
-         "newer n2",
-         {"self=n1", "positions=n1 00000002-0000000009000000\nn2 " NEXT,
-          "records=n1 " FIRST "\nn2 " FORCED}},
-        {"a damaged record", nullptr, {"records=n3 valid:x"}},
-        {"alone", "missing n1 n3", {"positions=n2 " B "\nwitness " B}},
-        {"without its own position", "missing n1 n2 n3", {"positions="}},
-        {"the other has less than it had", "missing n1", {"seen=n2 " SEEN(B)}},
-        {"the latest copy counts", "missing n1", {"seen=n2 " SEEN(B) "\nn3 " SEEN(A)}},
-        {"both lack what a standby had", "missing n1", {"seen=n2 " C " - n1=" C " n2= n3="}},
-        {"the other is restored", "missing n1", {"restored=n2 no\nn3 yes"}},
-        {"this one is restored", "missing n1", {"restored=n2 yes\nn3 unknown"}},
+         PROMOTE_NO_NEWER,
+         "",
+         {{NEXT, "00000002-0000000009000000"}, {FORCED, FIRST}, SEEN(A)}},
+        {"alone", PROMOTE_NO_MISSING, "", {{"", B}, SEEN(A)}},
+        {"without its own position", PROMOTE_NO_MISSING, "", {{A, "", A}, SEEN(A)}},
+        {"the other has less than it had", PROMOTE_NO_MISSING, "", {{"", B, A}, SEEN(B)}},
+        {"both lack what a standby had",
+         PROMOTE_NO_MISSING,
+         "",
+         {{"", B, A}, .had = {C}, .latest = C}},
+        {"the other is restored",
+         PROMOTE_NO_MISSING,
+         "",
+         {{"", B, A}, SEEN(A), .is_restored[2] = true}},
+        {"this one is restored",
+         PROMOTE_NO_MISSING,
+         "",
+         {{"", B, A}, SEEN(A), .is_restored[1] = true}},
         {"restored, with later records",
-         "restored",
-         {"positions=n1 " A "\nn2 " B "\nn3 " A, "restored=n2 yes"}},
+         PROMOTE_NO_RESTORED,
+         "",
+         {{A, B, A}, SEEN(A), .is_restored[1] = true}},
         {"compared with a restored one",
-         "yes " PROMOTED("n2"),
-         {"positions=" ALL_AT(A), "restored=n3 yes"}},
-        {"all restored", "restored", {"positions=" ALL_AT(A), "restored=" ALL_AT("yes")}},
-        {"all have less", "lost", {"positions=" ALL_AT(A), "seen=n1 " SEEN(B)}},
-        {"all were off, two are back", "missing n1", {"seen="}},
-        {"all were off and are back", "yes " PROMOTED("n2"), {"seen=", "positions=" ALL_AT(A)}},
-        {"the new active node is lost", "missing n1", {"seen=n2 " SEEN(A) "\nn3 " PROMOTED("n1")}},
+         PROMOTE_YES,
+         "",
+         {{A, A, A}, SEEN(A), .is_restored[2] = true}},
+        {"all have less", PROMOTE_NO_LOST, "", {{A, A, A}, SEEN(B)}},
+        {"all were off, two are back", PROMOTE_NO_MISSING, "", {.ends = {"", B, A}}},
+        {"all were off and are back", PROMOTE_YES, "", {.ends = {A, A, A}}},
+        {"the new active node is lost",
+         PROMOTE_NO_MISSING,
+         "",
+         {{"", B, A}, SEEN(A), .is_first_unfollowed = true}},
         {"after it was followed",
-         "yes " NEXT " n2 n1= n2=" NEXT " n3=" A,
-         {"seen=n2 " PROMOTED("n1"), "positions=n2 " NEXT "\nn3 " A}},
-        {"forced", "yes " A " n3 n1= n2= n3=" A, {"self=n3", "forced=" A}},
-        {"forced at another position", "missing n1", {"seen=", "forced=" A}},
-        {"an unknown node", nullptr, {"self=n4"}},
-        {"no nodes", nullptr, {"nodes="}},
-        {"too many nodes",
-         nullptr,
-         {"nodes=n2 a b c d e f g h i j k l m n o p q r s t u v w x y z 1 2 3 4 5 6"}},
-        {"a damaged position", nullptr, {"positions=n2 0/3000100"}},
-        {"a damaged db-seen", nullptr, {"seen=n2 " A " - n1=x"}},
-        {"a damaged db-restored", nullptr, {"restored=n3 true"}},
+         PROMOTE_YES,
+         "",
+         {{"", NEXT, A}, SEEN(A), .is_first_unfollowed = true}},
+        {"forced", PROMOTE_YES, A, {{"", A, B}, SEEN(A)}},
+        {"forced at another position", PROMOTE_NO_MISSING, A, {.ends = {"", B, A}}},
     };
 
-    CHECK("may-promote", rows, CLUSTER, "positions=n2 " B "\nn3 " A, "seen=n2 " SEEN(A),
-          "restored=", "forced=", "records=");
+    for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+        struct wal_memory *memory = nullptr;
+        struct member members[3];
+        const struct membership m = membership_of(&rows[i].facts, members, &memory);
+        const enum promote_verdict verdict =
+            may_promote(&m, 1, position_of(rows[i].forced, &memory));
+
+        wal_memory_free(memory);
+        if (verdict != rows[i].verdict) {
+            fail_msg("%s: %d", rows[i].name, verdict);
+        }
+    }
 }
 
 static void
 active_node_remembers_what_each_standby_had(void **)
 {
-    static const struct row rows[] = {
-        {"none follows", "no", {"positions=backup " C}},
-        {"one is away", "yes " NEXT " - n1=" A " n2=" NEXT " n3=" NEXT, {"positions=n3 " NEXT}},
-        {"the latest stays",
-         "yes " C " - n1=" C " n2=" C " n3=" B,
-         {"positions=n3 " B, "seen=n2 " SEEN(C)}},
-    };
+    struct wal_memory *memory = nullptr;
+    struct member members[3];
+    struct membership m =
+        membership_of(&(struct three){SEEN(C), .is_first_unfollowed = true}, members, &memory);
 
-    CHECK("remember-standbys", rows, CLUSTER, "seen=n2 " PROMOTED("n2"));
-}
-
-static void
-standby_follows_only_without_other_records(void **)
-{
-    static const struct row rows[] = {
-        {"seen on the active timeline", "yes", {"seen=n1 " SEEN(A)}},
-        {"not seen on it", "unknown", {"seen=n1 " A " - n1=" A " n2= n3=" A}},
-        {"an earlier timeline", "unknown", {"seen=n1 " SEEN(NEXT)}},
-        {"up to the promotion", "yes", {"end=" A}},
-        {"beyond the promotion", "unknown", {nullptr}},
-        {"the active database has all", "yes", {"shared=" B}},
-        {"it lacks some", "no", {"shared=" A}},
-        {"it has another history", "no", {"shared="}},
-        {"a stray", "no", {"shared=" B, "record=" STRAY}},
-    };
-
-    CHECK("may-follow", rows, CLUSTER, "end=" B, "seen=n1 " PROMOTED("n1"), "record=");
+    assert_false(remember_standbys(&m, 0));
+    assert_int_equal(m.unfollowed, 0);
+    members[2].end = position_of(B, &memory);
+    assert_true(remember_standbys(&m, 0));
+    assert_int_equal(m.latest.lsn, position_of(C, &memory).lsn);
+    assert_int_equal(members[2].had.lsn, members[2].end.lsn);
+    members[2].end = position_of(NEXT, &memory);
+    assert_true(remember_standbys(&m, 0));
+    assert_true(m.latest.timeline == 2 && members[0].had.timeline == 2);
+    assert_true(members[1].had.timeline == 1 && m.unfollowed == NO_MEMBER);
+    wal_memory_free(memory);
 }
 
 static void
@@ -268,7 +306,6 @@ main(void)
         cmocka_unit_test(rewind_removes_only_unacknowledged_records),
         cmocka_unit_test(one_of_three_is_promoted_only_with_all_commits),
         cmocka_unit_test(active_node_remembers_what_each_standby_had),
-        cmocka_unit_test(standby_follows_only_without_other_records),
         cmocka_unit_test(commits_wait_while_the_standby_may_take_over),
         cmocka_unit_test(database_is_complete_if_the_other_has_no_more),
         cmocka_unit_test(resume_refuses_a_database_that_may_lack_commits),

@@ -39,9 +39,9 @@ def test_routes_do_not_wait_for_the_promotion_but_clients_do(name, tmp_path):
     assert {"db_promote", "vip_start"} <= before("address_start")
 
 
-def test_three_nodes_get_their_last_records_through_the_address(tmp_path):
-    before = awaited("postgresql", tmp_path)
-    assert "db_demote" in before("address_stop") & before("vip_stop")
+@REPLICATED
+def test_address_leaves_before_the_demotion(name, tmp_path):
+    assert "address_stop" in awaited(name, tmp_path)("db_demote")
 
 
 def test_address_stops_in_a_later_transition_than_the_demotion(tmp_path):

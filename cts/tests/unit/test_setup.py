@@ -229,6 +229,7 @@ CHANGED = [
     ".//nvpair[@name='primary_conninfo_opt']",
     ".//primitive[@id='db'][@type='pgsqlms']",
     ".//primitive[@id='db'][@type='postgresql']",
+    ".//primitive[@id='postgres']",
     ".//rsc_order[@id='promote-then-address']",
     ".//rsc_order[@id='demote-then-no-address']",
 ]
