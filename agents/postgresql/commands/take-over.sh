@@ -208,7 +208,7 @@ conclude_takeover() {
     if is_granted_to "$granted_lineage"; then
         rm -f "$confirmed"
         remove_durably "$replicated"
-        resume_pgsql --force >/dev/null
+        resume_of_two --force >/dev/null
         remove_durably "$copied"
         write_lineage "$granted_lineage"
         make_startable >&2 7>&- ||

@@ -235,7 +235,7 @@ def test_grant_that_cannot_serve_at_once_is_revoked(pair):
     grant = """name=n2; stop_passive; { read_lineage; echo "$(wal_end) n2 1700000900"; } >$taking_over
         echo "<ticket_state granted=\\"true\\" lineage=\\"$(digest "$(cat $taking_over)")\\"/>" >/srv/ticket
         find_in_cib() { cat /srv/ticket; }; revoke() { : >/srv/ticket; }
-        withdraw() { :; }; resume_pgsql() { :; }"""
+        withdraw() { :; }; resume_of_two() { :; }"""
     is_revoked = inside("test ! -s /srv/ticket; test ! -e $taking_over")
     assert "other region is active" in copy.refusal(inside(f"{grant}; watch"))
     copy.sh(is_revoked)
