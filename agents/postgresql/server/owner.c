@@ -188,6 +188,22 @@ file_overwrite(const struct server *s, const char *path, const char *text, struc
 }
 
 int
+file_append(const struct server *s, const char *path, const char *text, struct err *e)
+{
+    AS_OWNER(s);
+
+    TRY(write_whole(path, O_CREAT | O_APPEND, text, e));
+    return sync_parent(s, path, e);
+}
+
+int
+root_file_replace(const char *path, const char *text, struct err *e)
+{
+    TRY(file_replace(&(struct server){.user = "root"}, path, text, e));
+    return chmod(path, 0644) < 0 ? file_error("write", path, e) : 0;
+}
+
+int
 file_remove(const struct server *s, const char *path, struct err *e)
 {
     AS_OWNER(s);

@@ -72,6 +72,13 @@ int file_replace(const struct server *s, const char *path, const char *text,
 int file_overwrite(const struct server *s, const char *path, const char *text,
                    struct err *e) OCF_MUST_CHECK;
 
+/*! \brief Add to the end of a file, or create it. */
+int file_append(const struct server *s, const char *path, const char *text,
+                struct err *e) OCF_MUST_CHECK;
+
+/*! \brief As file_replace(), for a file of root in a directory of root. Any user can read it. */
+int root_file_replace(const char *path, const char *text, struct err *e) OCF_MUST_CHECK;
+
 /*! \brief Remove a file if it exists, so that it stays removed after a power loss. */
 int file_remove(const struct server *s, const char *path, struct err *e) OCF_MUST_CHECK;
 

@@ -159,3 +159,35 @@ sql_query(const struct server *s, const char *remote, const char *query, struct 
     *e = first;
     return e->code;
 }
+
+int
+sql_run(const struct server *s, const char *const statements[], struct err *e)
+{
+    AS_OWNER(s);
+    OCF_CONNECTION PGconn *c = nullptr;
+
+    TRY(log_in(s, nullptr, &ways[0], &c, e));
+    for (size_t i = 0; statements[i] != nullptr; i++) {
+        OCF_ROWS struct rows *rows = nullptr;
+
+        TRY(ask(c, statements[i], s->deadline, &rows, e));
+        /* libpq takes the next statement only when it has said that no result is left. */
+        PQclear(PQgetResult(c));
+    }
+    return 0;
+}
+
+int
+sql_hash_password(const char *password, struct buf *ret, struct err *e)
+{
+    /* libpq wants a connection for its error. With an unknown option it connects to nothing. */
+    OCF_CONNECTION PGconn *c = must_have(PQconnectStart("none=none"));
+    char *hash = PQencryptPasswordConn(c, password, "", "scram-sha-256");
+
+    if (hash == nullptr) {
+        return fail(c, ERR_SYSTEM, e);
+    }
+    buf_adds(ret, hash);
+    PQfreemem(hash);
+    return 0;
+}

@@ -29,4 +29,10 @@ const char *rows_get(const struct rows *rows, size_t row, size_t column);
 int sql_query(const struct server *s, const char *remote, const char *query, struct rows **ret,
               struct err *e) OCF_MUST_CHECK;
 
+/*! \brief Run statements, up to nullptr, in one session with the database postgres of this node. */
+int sql_run(const struct server *s, const char *const statements[], struct err *e) OCF_MUST_CHECK;
+
+/*! \brief Append the salted hash of SCRAM for a password. It needs no quotes in a literal. */
+int sql_hash_password(const char *password, struct buf *ret, struct err *e) OCF_MUST_CHECK;
+
 #endif
