@@ -13,9 +13,9 @@ READY     := $(patsubst xml/%,$(B)/%,$(wildcard xml/scenarios/*))
 all: $(LIBEXEC) $(WRAPPERS) $(READY) $(B)/scenarios.made
 
 HOOKS             := agents/postgresql/hooks
-postgresql_parts   = $(patsubst %,agents/postgresql/%.sh,$1)
+postgresql_parts   = $(foreach p,$1,$(wildcard agents/postgresql/$p.sh agents/drbd/$p.sh))
 POSTGRESQL_BASICS := state say base common dialogue access commands/set-up facts/positions commands/rejoin facts/cluster \
-                     facts/attributes facts/claims facts/volumes facts/restore facts/promotions \
+                     facts/attributes facts/claims volumes facts/restore facts/promotions \
                      commands/save-wal hooks/guard commands/copy commands/resume
 
 POSTGRESQL_SET_UP := commands/replace commands/import commands/prepare commands/migrate commands/convert \
@@ -46,13 +46,13 @@ INSERT_PARTS = sed $(foreach p,$(filter %.sh,$^),-e '/^. make inserts/r $p') -e 
 
 $(B)/joined/postgresql-alert: $(call postgresql_parts,facts/attributes facts/claims)
 $(B)/joined/postgresql-closed: $(call postgresql_parts,facts/positions)
-$(B)/joined/postgresql-psql: $(call postgresql_parts,facts/positions facts/volumes facts/restore hooks/spare-wal)
+$(B)/joined/postgresql-psql: $(call postgresql_parts,facts/positions volumes facts/restore hooks/spare-wal)
 $(B)/joined/%: $(HOOKS)/% $(call postgresql_parts,state say base)
 	@mkdir -p $(@D)
 	$(INSERT_PARTS)
 
-$(B)/joined/mirror: agents/drbd/facts.sh agents/drbd/clock.sh $(call postgresql_parts,say dialogue)
-$(B)/joined/%: agents/drbd/% agents/drbd/restore.sh $(call postgresql_parts,facts/volumes)
+$(B)/joined/mirror: $(patsubst %,agents/drbd/%.sh,facts clock say dialogue)
+$(B)/joined/%: agents/drbd/% agents/drbd/restore.sh agents/drbd/volumes.sh
 	@mkdir -p $(@D)
 	$(INSERT_PARTS)
 

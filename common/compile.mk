@@ -42,7 +42,7 @@ SOURCES  := $(filter-out $(wildcard common/tests/* agents/*/tests/*),\
 LIB      := $(B)/libocf-aws.a
 LIB_OBJ  := $(patsubst %.c,$(B)/obj/%.o,$(filter common/%,$(SOURCES))) $(B)/version.o $(B)/catalogue.o
 PROGRAMS := $(AGENTS:%=$(B)/agents/%) $(FENCE_AGENTS:%=$(B)/fence/%) $(B)/bin/$(COMMAND)
-# The decisions about replicated data, which the shell programs ask.
+# The decisions about a replicated disk, which the program mirror asks.
 DECIDE   := $(B)/libexec/decide
 # The check that the agent of nginx runs.
 ACCEPTS  := $(B)/libexec/nginx-accepts
@@ -145,9 +145,8 @@ $(PROGRAMS) $(DECIDE) $(ACCEPTS) $(CHECKER): $(LIB)
 	$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@.new $(filter %.o,$^) $(LIB) $(PKG_LIBS)
 	@mv -f $@.new $@
 
-$(foreach p,$(PROGRAMS),$(eval $p: $(call objects_of,$(filter-out $(call sources_of,postgresql/decide),\
-    $(call sources_of,$(notdir $p))))))
-$(DECIDE): $(call objects_of,$(call sources_of,postgresql/decide) $(call sources_of,postgresql/rules))
+$(foreach p,$(PROGRAMS),$(eval $p: $(call objects_of,$(call sources_of,$(notdir $p)))))
+$(DECIDE): $(call objects_of,$(call sources_of,drbd))
 $(ACCEPTS): $(call objects_of,$(call sources_of,nginx))
 $(CHECKER): $(call objects_of,$(CHECKER_SOURCES) $(addprefix agents/$(COMMAND)/,setup/kinds.c cli/pool.c))
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-# --- the facts of agents/postgresql/rules/mirror.h -----------------------------------------------
+# --- the facts of agents/drbd/decide/mirror.h -------------------------------------------------
 
 # Reads the output of cibadmin, of crm_mon and of drbdsetup, in this order, and prints words NAME=VALUE.
 # Pacemaker's tools print each tag on a line of its own.

@@ -13,7 +13,7 @@ _UNAVAILABLE = volume.unavailable()
 # Skips a test on a host without FUSE or loop devices.
 needs_volumes = pytest.mark.skipif(_UNAVAILABLE is not None, reason=_UNAVAILABLE or "")
 
-_FUNCTIONS = (REPOSITORY / "agents/postgresql/facts/volumes.sh").read_text()
+_FUNCTIONS = (REPOSITORY / "agents/drbd/volumes.sh").read_text()
 # The product's function as a command, which takes paths.
 VOLUME_IDS = ("sh", "-uc", f'{_FUNCTIONS}\nvolume_ids "$@"', "sh")
 

@@ -15,6 +15,7 @@ from lint.csource import Finding, code_of, is_c, line_at
 # may include. An agent may include all layers and its own folder, but no other agent's.
 LAYERS = {
     "base": (),
+    "replication": ("base",),
     "aws": ("base",),
     "cluster": ("aws",),
     "findings": ("cluster",),
@@ -38,7 +39,6 @@ ROOMS: dict[PurePosixPath, dict[str, tuple[str, ...]]] = {
     },
     PurePosixPath("agents/postgresql"): {
         "rules": (),
-        "decide": ("rules",),
         "actions": ("rules",),
         "server": ("rules",),
         "state": ("actions", "server"),

@@ -15,7 +15,7 @@
  *
  * It is then run again with that word in OCF_AWS_GRANTED, and checks everything anew. So nothing is
  * locked while the operator thinks. The word "changed" precedes its first change.
- * agents/postgresql/dialogue.sh is the other side. OCF_AWS_LANGUAGE, "en" or "ja", chooses
+ * agents/drbd/dialogue.sh is the other side. OCF_AWS_LANGUAGE, "en" or "ja", chooses
  * the texts of say.sh.
  */
 

@@ -2,8 +2,8 @@
 #ifndef OCF_AWS_LINEAGE_H
 #define OCF_AWS_LINEAGE_H
 
+#include "replication/regions.h"
 #include "rules/promotion.h"
-#include "rules/regions.h"
 
 /*
  * Compares the databases of two regions by their lineages, the lists of their grants. Timelines

@@ -4,7 +4,7 @@
 
 /* The decisions inside one cluster. docs/develop/replication.md says why they lose no commit. */
 
-#include "rules/answer.h"
+#include "replication/answer.h"
 #include "rules/promotion.h"
 
 /* --- two or three nodes --- */

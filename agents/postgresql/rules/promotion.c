@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "rules/promotion.h"
 
-#include "rules/regions.h"
+#include "replication/regions.h"
 
 #include <sys/param.h>
 

@@ -4,8 +4,8 @@
 
 /* The properties of the models of two and of three nodes, and the WAL of the former. */
 
-#include "explore.h"
 #include "rules/nodes.h"
+#include "tests/explore.h"
 
 constexpr int WAL_RECORDS_MAX = 16;
 constexpr int WAL_EPOCHS_MAX = 10;

@@ -2,10 +2,8 @@
 /* The rows of docs/develop/replication.md for two and three nodes. */
 #include "tests/harness.h"
 
-#include "decide/question.h"
 #include "rules/nodes.h"
-
-constexpr int FACTS_MAX = 12;
+#include "rules/wal_text.h"
 
 /* Three positions of a timeline, and a lower LSN of the next one. */
 #define A    "00000001-0000000003000100"
@@ -18,78 +16,73 @@ constexpr int FACTS_MAX = 12;
 #define FIRST  "valid:100:n1:" A
 #define FORCED "valid:200:n2:" A
 
-struct row {
-    const char *name;
-    const char *verdict; /* NULL if a fact is rejected */
-    const char *facts[4];
-};
-
-/* The facts of a row take precedence over the usual ones. */
-static void
-check(const char *question, const char *const *usual, const struct row *rows, size_t n_rows)
+static struct position
+position_of(const char *text, struct wal_memory **memory)
 {
-    const struct question *q = nodes_questions;
+    struct position p = {};
 
-    while (strcmp(q->name, question) != 0) {
-        q++;
-    }
-    for (const struct row *r = rows; r < rows + n_rows; r++) {
-        const char *arguments[2 * FACTS_MAX] = {};
-        struct facts f = {.arguments = (char *const *)arguments};
-        OCF_BUF struct buf verdict = BUF_INIT(1024);
-        size_t n = 0;
-
-        for (; n < ARRAY_LEN(r->facts) && r->facts[n] != nullptr; n++) {
-            arguments[n] = r->facts[n];
-        }
-        for (size_t i = 0; usual[i] != nullptr; i++) {
-            arguments[n + i] = usual[i];
-        }
-        q->ask(&f, &verdict);
-        wal_memory_free(f.memory);
-        if (f.is_wrong != (r->verdict == nullptr) ||
-            (!f.is_wrong && strcmp(buf_str(&verdict), r->verdict) != 0)) {
-            fail_msg("%s: %s", r->name, f.is_wrong ? "rejected" : buf_str(&verdict));
-        }
-    }
+    assert_true(position_parse(text == nullptr ? "" : text, memory, &p));
+    return p;
 }
 
-#define CHECK(question, rows, ...)                                                                 \
-    check(question, (const char *const[FACTS_MAX]){__VA_ARGS__}, rows, ARRAY_LEN(rows))
+static struct promotion
+record_of(const char *text, struct wal_memory **memory)
+{
+    struct promotion p = {};
+
+    assert_true(promotion_parse(text == nullptr ? "" : text, memory, &p));
+    return p;
+}
 
 static void
 volume_is_restored_if_a_recorded_id_is_gone(void **)
 {
-    static const struct row rows[] = {
-        {"the same", "no", {"present=vol-a,vol-c"}},
-        {"one added", "no", {"present=vol-a,vol-b,vol-c"}},
-        {"the first replaced", "yes", {"present=vol-b,vol-c"}},
-        {"the last replaced by a longer id", "yes", {"present=vol-a,vol-cc"}},
-        {"no ids", "unknown", {"present="}},
-        {"no record", "unknown", {"present=vol-a", "recorded="}},
-    };
-
-    CHECK("is-restored", rows, "recorded=vol-a,vol-c");
+    assert_int_equal(is_restored("vol-a,vol-c", "vol-a,vol-c"), ANSWER_NO);
+    assert_int_equal(is_restored("vol-a,vol-c", "vol-a,vol-b,vol-c"), ANSWER_NO);
+    assert_int_equal(is_restored("vol-a,vol-c", "vol-b,vol-c"), ANSWER_YES);
+    assert_int_equal(is_restored("vol-a,vol-c", "vol-a,vol-cc"), ANSWER_YES);
+    assert_int_equal(is_restored("vol-a,vol-c", ""), ANSWER_UNKNOWN);
+    assert_int_equal(is_restored("", "vol-a"), ANSWER_UNKNOWN);
 }
 
 static void
 rewind_removes_only_unacknowledged_records(void **)
 {
-    static const struct row rows[] = {
-        {"nothing to remove", "needless", {"end=" B, "alone=yes"}},
-        {"never acknowledged", "yes", {nullptr}},
-        {"two nodes had a record", "no", {"confirmed=" C}},
-        {"commits did not wait", "no", {"alone=yes"}},
-        {"another history", "no", {"shared=", "confirmed="}},
-        {"no record", "after-saving", {"confirmed="}},
-        {"restored", "after-saving", {"restored=yes"}},
-        {"no ids", "yes", {"restored=unknown"}},
-        {"a stray", "no", {"end=" B, "record=" STRAY}},
-        {"a truncated position", nullptr, {"shared=00000001-"}},
+    static const struct {
+        const char *name;
+        enum rewind_verdict verdict;
+        const char *end;
+        const char *shared;
+        const char *confirmed;
+        const char *record;
+        bool was_alone;
+        bool is_restored;
+    } rows[] = {
+        {"nothing to remove", REWIND_NEEDLESS, B, B, B, .was_alone = true},
+        {"never acknowledged", REWIND_YES, C, B, .confirmed = B},
+        {"two nodes had a record", REWIND_NO, C, B, .confirmed = C},
+        {"commits did not wait", REWIND_NO, C, B, B, .was_alone = true},
+        {"another history", REWIND_NO, .end = C},
+        {"no record", REWIND_AFTER_SAVING, C, .shared = B},
+        {"restored", REWIND_AFTER_SAVING, C, B, B, .is_restored = true},
+        {"a stray", REWIND_NO, B, B, B, .record = STRAY},
     };
 
-    CHECK("may-rewind", rows, "end=" C, "shared=" B, "confirmed=" B, "alone=no", "restored=no",
-          "record=");
+    for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+        struct wal_memory *memory = nullptr;
+        const enum rewind_verdict verdict =
+            may_rewind(&(struct rewind_facts){.end = position_of(rows[i].end, &memory),
+                                              .shared = position_of(rows[i].shared, &memory),
+                                              .confirmed = position_of(rows[i].confirmed, &memory),
+                                              .record = record_of(rows[i].record, &memory).state,
+                                              .was_alone = rows[i].was_alone,
+                                              .is_restored = rows[i].is_restored});
+
+        wal_memory_free(memory);
+        if (verdict != rows[i].verdict) {
+            fail_msg("%s: %d", rows[i].name, verdict);
+        }
+    }
 }
 
 /* Three members, and what the cluster remembers of them. A text that is not set is empty. */
@@ -104,24 +97,14 @@ struct three {
 
 #define SEEN(p) .latest = (p), .had = {(p), (p), (p)}
 
-static struct position
-position_of(const char *text, struct wal_memory **memory)
-{
-    struct position p = {};
-
-    assert_true(position_parse(text == nullptr ? "" : text, memory, &p));
-    return p;
-}
-
 static struct membership
 membership_of(const struct three *t, struct member members[3], struct wal_memory **memory)
 {
     for (size_t i = 0; i < 3; i++) {
         members[i] = (struct member){.end = position_of(t->ends[i], memory),
                                      .had = position_of(t->had[i], memory),
-                                     .is_restored = t->is_restored[i]};
-        assert_true(promotion_parse(t->records[i] == nullptr ? "" : t->records[i], memory,
-                                    &members[i].record));
+                                     .is_restored = t->is_restored[i],
+                                     .record = record_of(t->records[i], memory)};
     }
     return (struct membership){.members = members,
                                .n = 3,
@@ -224,80 +207,6 @@ active_node_remembers_what_each_standby_had(void **)
     wal_memory_free(memory);
 }
 
-static void
-commits_wait_while_the_standby_may_take_over(void **)
-{
-    static const struct row rows[] = {
-        {"asynchronous", "none", {"trusted=no", "awaited=no", "streaming=no"}},
-        {"just awaited", "unexamined", {"trusted=no"}},
-        {"catching up", "catching-up", {"trusted=no", "caught-up=no"}},
-        {"lost while catching up", "none", {"trusted=no", "streaming=no"}},
-        {"caught up", "synchronous", {"trusted=no", "caught-up=yes"}},
-        {"the connection ends", "away", {"streaming=no", "flushed="}},
-        {"for long", "suspect", {"streaming=no", "overdue=yes"}},
-        {"it is back", "synchronous", {"overdue=yes"}},
-        {"started without a stop", "suspect", {"started=yes"}},
-        {"it has less than it had", "suspect", {"flushed=" A}},
-        {"stopped or fenced", "gone", {"gone=yes"}},
-        {"an empty answer", nullptr, {"trusted="}},
-    };
-
-    CHECK("may-commit-alone", rows, "gone=no", "awaited=yes", "streaming=yes", "trusted=yes",
-          "started=no", "overdue=no", "caught-up=unknown", "flushed=" B, "confirmed=" B);
-}
-
-#define CLAIMS                                                                                     \
-    "ours=" B " replicated", "theirs=" B " replicated", "ours-restored=no", "theirs-restored=no",  \
-        "ours-record=", "theirs-record="
-
-static void
-database_is_complete_if_the_other_has_no_more(void **)
-{
-    static const struct row rows[] = {
-        {"both were stopped", "yes yes", {nullptr}},
-        {"the other has more", "no yes", {"ours=" A " replicated"}},
-        {"the other was alone", "no yes", {"theirs=" B " alone"}},
-        {"both were alone", "no no", {"ours=" C " alone", "theirs=" B " alone", "still-alone=yes"}},
-        {"the other is off", "unknown no", {"ours=" B " alone", "theirs="}},
-        {"a crash while alone", "yes no", {"ours=" B " alone", "theirs=", "still-alone=yes"}},
-        {"restored", "no yes", {"ours-restored=yes", "still-alone=yes"}},
-        {"both restored", "no no", {"ours-restored=yes", "theirs-restored=yes"}},
-        {"no ids", "yes yes", {"ours-restored=unknown", "theirs-restored=unknown"}},
-        {"the other is a stray", "unknown no", {"theirs=" NEXT " alone", "theirs-record=" STRAY}},
-        {"a truncated claim", nullptr, {"theirs=" B}},
-    };
-
-    CHECK("are-complete", rows, CLAIMS, "still-alone=no");
-}
-
-static void
-resume_refuses_a_database_that_may_lack_commits(void **)
-{
-    static const struct row rows[] = {
-        {"the same data", "yes", {nullptr}},
-        {"the other has more", "newer", {"theirs=" C " replicated"}},
-        {"the other was alone", "alone", {"theirs=" A " alone"}},
-        {"the other is off", "silent", {"theirs="}},
-        {"after a comparison", "yes", {"theirs=", "complete=yes"}},
-        {"and was given up",
-         "silent",
-         {"theirs=", "ours=" B " alone", "ours-record=superseded:100:n1:" A}},
-        {"this one was alone", "yes", {"theirs=", "ours=" B " alone"}},
-        {"at its snapshot", "restored", {"theirs=", "ours=" B " alone", "ours-restored=yes"}},
-        {"restored beside a running standby", "restored", {"ours-restored=yes"}},
-        {"the other was alone at its snapshot",
-         "yes",
-         {"ours=" NEXT " alone", "theirs=" C " alone", "theirs-restored=yes"}},
-        {"on the same timeline",
-         "alone",
-         {"ours=" C " alone", "theirs=" A " alone", "theirs-restored=yes"}},
-        {"a stray", "stray", {"ours=" NEXT " alone", "ours-record=" STRAY}},
-        {"the other was forced", "alone", {"ours=" NEXT " alone", "theirs=" C " alone"}},
-    };
-
-    CHECK("may-resume", rows, CLAIMS, "complete=no");
-}
-
 int
 main(void)
 {
@@ -306,9 +215,6 @@ main(void)
         cmocka_unit_test(rewind_removes_only_unacknowledged_records),
         cmocka_unit_test(one_of_three_is_promoted_only_with_all_commits),
         cmocka_unit_test(active_node_remembers_what_each_standby_had),
-        cmocka_unit_test(commits_wait_while_the_standby_may_take_over),
-        cmocka_unit_test(database_is_complete_if_the_other_has_no_more),
-        cmocka_unit_test(resume_refuses_a_database_that_may_lack_commits),
     };
 
     return cmocka_run_group_tests(tests, nullptr, nullptr);

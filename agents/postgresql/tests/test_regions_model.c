@@ -2,9 +2,9 @@
 /* Every order of events in two regions. docs/develop/replication.md says what is left out. */
 #include "tests/harness.h"
 
-#include "explore.h"
 #include "region_rules.h"
 #include "region_world.h"
+#include "tests/explore.h"
 
 #include <assert.h>
 #include <sys/param.h>

@@ -157,7 +157,7 @@ def test_program_for_data_prints_one_language(
     language: str, words: list[str], expected: str
 ) -> None:
     said = subprocess.run(
-        ["/bin/sh", "-euc", '. "$0"; fail "$@"', REPOSITORY / "agents/postgresql/say.sh", *words],
+        ["/bin/sh", "-euc", '. "$0"; fail "$@"', REPOSITORY / "agents/drbd/say.sh", *words],
         env={"OCF_AWS_LANGUAGE": language},
         capture_output=True,
         encoding="utf-8",

@@ -1,11 +1,20 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* The decisions of mirror.h on the command line. */
+/*
+ * decide QUESTION NAME=VALUE...: print the verdict of one decision of mirror.h.
+ *
+ * The program mirror gathers the facts, and acts on the verdict. No decision uses a tool, a file or
+ * the clock, so the model in ../tests can run them in every order of events.
+ */
+#include "base/buffer.h"
 #include "base/parse.h"
-#include "decide/question.h"
-#include "rules/mirror.h"
-#include "rules/regions.h"
+#include "mirror.h"
+#include "replication/regions.h"
 
 #include <inttypes.h>
+#include <stdio.h>
+
+constexpr int TEXT_MAX = 256;
+constexpr int EXIT_USAGE = 2;
 
 /* The epoch is Pacemaker's admin_epoch, an int. Seconds since 2025 fit into it until 2093. */
 constexpr int EPOCH_ORIGIN_S = 1735689600;
@@ -61,6 +70,59 @@ static const char *const states[] = {
     [MIRROR_CUT_OFF] = "cut-off",
     [MIRROR_RELEASED] = "released",
 };
+
+/* A fact that is missing or malformed is reported and read as zero. No verdict is printed then. */
+struct facts {
+    char *const *arguments; /* ends with NULL */
+    bool is_wrong;
+};
+
+static void
+fact_reject(struct facts *f, const char *name, const char *value, const char *allowed)
+{
+    (void)fprintf(stderr, "decide: %s is \"%s\"; allowed is %s\n", name, value, allowed);
+    f->is_wrong = true;
+}
+
+static const char *
+fact_text(struct facts *f, const char *name)
+{
+    size_t len = strlen(name);
+
+    for (char *const *a = f->arguments; *a != nullptr; a++) {
+        if (strncmp(*a, name, len) == 0 && (*a)[len] == '=') {
+            return *a + len + 1;
+        }
+    }
+    (void)fprintf(stderr, "decide: the fact %s is missing\n", name);
+    f->is_wrong = true;
+    return "";
+}
+
+/* Return the index of the value in words, which ends with NULL. */
+static unsigned
+fact_word(struct facts *f, const char *name, const char *const *words)
+{
+    const char *value = fact_text(f, name);
+    OCF_BUF struct buf allowed = BUF_INIT(TEXT_MAX);
+
+    for (unsigned i = 0; words[i] != nullptr; i++) {
+        if (strcmp(value, words[i]) == 0) {
+            return i;
+        }
+        BUF_CAT(&allowed, i == 0 ? "one of " : ", ", words[i]);
+    }
+    fact_reject(f, name, value, buf_str(&allowed));
+    return 0;
+}
+
+static bool
+fact_flag(struct facts *f, const char *name)
+{
+    static const char *const words[] = {"no", "yes", nullptr};
+
+    return fact_word(f, name, words) == 1;
+}
 
 static struct mirror_facts
 read_facts(struct facts *f)
@@ -148,8 +210,36 @@ ask_epoch(struct facts *f, struct buf *ret)
              next_epoch(highest, now_s > EPOCH_ORIGIN_S ? now_s - EPOCH_ORIGIN_S : 0));
 }
 
-const struct question mirror_questions[] = {
+static const struct question {
+    const char *name;
+    void (*ask)(struct facts *f, struct buf *ret);
+} questions[] = {
     {"mirror-take-over", ask_take_over}, {"mirror-release", ask_release},
     {"mirror-discard", ask_discard},     {"mirror-state", ask_state},
-    {"mirror-epoch", ask_epoch},         {},
+    {"mirror-epoch", ask_epoch},
 };
+
+static int
+answer(const struct question *q, char *const *arguments)
+{
+    OCF_BUF struct buf verdict = BUF_INIT(TEXT_MAX);
+    struct facts f = {.arguments = arguments};
+
+    q->ask(&f, &verdict);
+    if (f.is_wrong) {
+        return EXIT_USAGE;
+    }
+    return puts(buf_str(&verdict)) == EOF || fflush(stdout) == EOF ? EXIT_FAILURE : EXIT_SUCCESS;
+}
+
+int
+main(int argc, char **argv)
+{
+    for (size_t i = 0; argc > 1 && i < ARRAY_LEN(questions); i++) {
+        if (strcmp(questions[i].name, argv[1]) == 0) {
+            return answer(&questions[i], argv + 2);
+        }
+    }
+    (void)fputs("usage: decide QUESTION NAME=VALUE...; the program mirror runs this\n", stderr);
+    return EXIT_USAGE;
+}

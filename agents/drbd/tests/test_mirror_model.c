@@ -5,9 +5,9 @@
  */
 #include "tests/harness.h"
 
-#include "explore.h"
-#include "rules/mirror.h"
-#include "rules/regions.h"
+#include "../decide/mirror.h"
+#include "replication/regions.h"
+#include "tests/explore.h"
 
 constexpr int COMMITS_MAX = 2;
 constexpr int MOVES_MAX = 4; /* faults, and commands that change something */

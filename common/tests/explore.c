@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-#include "explore.h"
+#include "tests/explore.h"
 
 #include "base/memory.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-#include "rules/regions.h"
+#include "replication/regions.h"
 
 enum takeover_verdict
 may_take_over(const struct takeover_facts *f)

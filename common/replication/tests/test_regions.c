@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "tests/harness.h"
 
-#include "rules/regions.h"
+#include "replication/regions.h"
 
 static void
 force_overrides_only_silence_and_a_known_loss(void **)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-#include "rules/mirror.h"
+#include "mirror.h"
 
-#include "rules/regions.h"
+#include "replication/regions.h"
 
 /* DRBD does not start on such a node until an operator has decided about its data. */
 static bool

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-#ifndef OCF_AWS_DECIDE_REGIONS_H
-#define OCF_AWS_DECIDE_REGIONS_H
+#ifndef OCF_AWS_REPLICATION_REGIONS_H
+#define OCF_AWS_REPLICATION_REGIONS_H
 
 #include "base/macros.h"
-#include "rules/answer.h"
+#include "replication/answer.h"
 
 /* The rules between two regions, for the database and for the mirror. See replication.md. */
 
