@@ -65,6 +65,7 @@ bool
 database_is_known(const struct cib *c, const struct xml_node *resource)
 {
     return known_postgresql_agent(c, resource) != POSTGRESQL_NONE &&
+           !known_postgresql_is_former(c, resource) &&
            (resource_is_promotable(resource) ||
             (!resource_is_cloned(resource) && !known_postgresql_needs_standby(c, resource)));
 }

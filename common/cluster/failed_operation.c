@@ -38,9 +38,6 @@ failed_operation_phrase(const struct xml_node *op)
     uint64_t code = cib_number(op, "rc-code");
 
     /* The agent pgsql advises to remove this file, which would start a diverged database. */
-    if (strstr(reason, "/srv/postgresql-node/PGSQL.lock") != nullptr) {
-        return "needs-rejoin";
-    }
     if (strstr(reason, "PGSQL.lock") != nullptr) {
         return "may-have-diverged";
     }

@@ -55,7 +55,7 @@ enum postgresql_agent
 known_postgresql_agent(const struct cib *c, const struct xml_node *resource)
 {
     if (resource_is_own(c, resource) && resource_has_type(c, resource, "postgresql")) {
-        return POSTGRESQL_NATIVE;
+        return cib_is(resource, "id", POSTGRESQL_COPY) ? POSTGRESQL_NONE : POSTGRESQL_NATIVE;
     }
     if (resource_has_type(c, resource, "pgsql")) {
         return POSTGRESQL_PGSQL;
@@ -64,12 +64,31 @@ known_postgresql_agent(const struct cib *c, const struct xml_node *resource)
 }
 
 bool
+known_postgresql_is_former(const struct cib *c, const struct xml_node *resource)
+{
+    return resource_has_type(c, resource, "pgsql") &&
+           strcmp(resource_agent(c, resource, "provider"), "ocf-aws") == 0;
+}
+
+bool
+known_postgresql_is_pair(const struct cib *c, const struct xml_node *resource)
+{
+    size_t n = 0;
+
+    for (const char *at = resource_parameter(c, resource, "nodes", ""); *at != '\0'; at++) {
+        n += *at == '=';
+    }
+    return n == 2 && known_postgresql_agent(c, resource) == POSTGRESQL_NATIVE;
+}
+
+bool
 known_postgresql_needs_standby(const struct cib *c, const struct xml_node *resource)
 {
     enum postgresql_agent agent = known_postgresql_agent(c, resource);
 
     return agent == POSTGRESQL_PAF ||
-           (agent == POSTGRESQL_NATIVE && resource_is_promotable(resource));
+           (agent == POSTGRESQL_NATIVE && resource_is_promotable(resource) &&
+            !known_postgresql_is_pair(c, resource));
 }
 
 const struct known_service *

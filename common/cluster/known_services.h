@@ -43,15 +43,24 @@ const struct known_service *known_service_of(const struct cib *c, const struct x
 /*! \brief Return the service with a name. That of an unknown name is zeroed, not nullptr. */
 const struct known_service *known_service_named(const char *name);
 
+/* This resource runs the data of db while the other region is active. It serves no clients. */
+#define POSTGRESQL_COPY "db-copy"
+
 enum postgresql_agent {
     POSTGRESQL_NONE,
     POSTGRESQL_NATIVE, /* ocf:aws:postgresql */
-    POSTGRESQL_PGSQL,  /* ocf:heartbeat:pgsql, or its wrapper for two nodes */
+    POSTGRESQL_PGSQL,  /* ocf:heartbeat:pgsql, or the wrapper that earlier releases had for it */
     POSTGRESQL_PAF,    /* pgsqlms */
 };
 
 /*! \brief Return the agent with which a primitive runs PostgreSQL. A unit of systemd has none. */
 enum postgresql_agent known_postgresql_agent(const struct cib *c, const struct xml_node *resource);
+
+/*! \brief Whether a primitive has that wrapper. It is gone, and `ocf-aws upgrade` replaces it. */
+bool known_postgresql_is_former(const struct cib *c, const struct xml_node *resource);
+
+/*! \brief Whether ocf:aws:postgresql replicates a primitive between exactly two nodes. */
+bool known_postgresql_is_pair(const struct cib *c, const struct xml_node *resource);
 
 /*! \brief Whether a primitive is a PostgreSQL whose agent never lets it commit without a standby.
  */

@@ -18,6 +18,7 @@ enum service_state {
     SERVICE_DOWN,
     SERVICE_DISABLED,
     SERVICE_ELSEWHERE, /* it waits for a ticket that another site may have */
+    SERVICE_UNKNOWN,   /* its agent is gone, so Pacemaker cannot see it */
 };
 
 enum takeover {

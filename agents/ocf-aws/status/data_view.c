@@ -47,7 +47,8 @@ add_service(struct buf *b, const struct overview *o, const struct service *s)
                                          [SERVICE_MOVING] = "moving",
                                          [SERVICE_DOWN] = "down",
                                          [SERVICE_DISABLED] = "disabled",
-                                         [SERVICE_ELSEWHERE] = "awaits-ticket"};
+                                         [SERVICE_ELSEWHERE] = "awaits-ticket",
+                                         [SERVICE_UNKNOWN] = "unknown"};
     OCF_BUF struct buf addresses = BUF_INIT(CIB_OUTPUT_MAX);
     char *rest = nullptr;
 

@@ -29,6 +29,7 @@ enum verdict {
     AT_OTHER_SITE,
     FAILOVER_UNKNOWN,
     CLIENTS_NOT_KNOWN,
+    NOT_SEEN,
     MOVING,
     DISABLED,
     NO_FAILOVER,
@@ -46,7 +47,8 @@ verdict_of(const struct service *s)
         static const enum verdict by_state[] = {[SERVICE_MOVING] = MOVING,
                                                 [SERVICE_DOWN] = LOST,
                                                 [SERVICE_DISABLED] = DISABLED,
-                                                [SERVICE_ELSEWHERE] = AT_OTHER_SITE};
+                                                [SERVICE_ELSEWHERE] = AT_OTHER_SITE,
+                                                [SERVICE_UNKNOWN] = NOT_SEEN};
 
         return by_state[s->state];
     }
@@ -78,6 +80,8 @@ add_summary(struct terminal *t, const struct overview *o)
                               "稼働中だが、フェイルオーバーの可否は不明"},
         [CLIENTS_NOT_KNOWN] = {"running, but unknown if clients are served",
                                "稼働中だが、クライアントへの影響は不明"},
+        [NOT_SEEN] = {"unknown if it runs, until it is converted",
+                      "変換するまで、稼働しているかは不明"},
         [MOVING] = {"moving; clients are not served until it has started",
                     "移動中で、起動が終わるまでクライアントは利用不可"},
         [DISABLED] = {"disabled", "無効化されて停止中"},

@@ -3,6 +3,7 @@
 #include "base/text.h"
 #include "check/fencing_trial.h"
 #include "cluster/failed_operation.h"
+#include "cluster/known_services.h"
 #include "cluster/resources.h"
 #include "findings/faults.h"
 #include "findings/finding_text.h"
@@ -255,7 +256,8 @@ check_failures(struct overview *o, const char *node)
         if (resource != nullptr && has_attribute(o, node, "fail-count-", id)) {
             f = FINDING(&o->findings, "action-failed", "action",
                         cib_attribute(ops[i], "operation"));
-        } else if (resource != nullptr && cib_number(ops[i], "rc-code") == NOT_INSTALLED) {
+        } else if (resource != nullptr && cib_number(ops[i], "rc-code") == NOT_INSTALLED &&
+                   !known_postgresql_is_former(o->cib, resource)) {
             f = FINDING(&o->findings, "not-installed");
         } else {
             continue;

@@ -1,16 +1,18 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Report the nodes that have no copy of replicated data, an unfinished one, or a shared zone. */
+#include "cluster/known_services.h"
 #include "cluster/resources.h"
 #include "verdict/rules.h"
 
+/* The list has a word NAME=ADDRESS for each node. */
 static bool
 is_listed(const char *list, const char *node)
 {
     OCF_FREE char *copy = must_have(strdup(list));
     char *rest = copy;
 
-    for (const char *word = nullptr; (word = strsep(&rest, " ")) != nullptr;) {
-        if (strcasecmp(word, node) == 0) {
+    for (char *word = nullptr; (word = strsep(&rest, " ,\t\n")) != nullptr;) {
+        if (strcasecmp(strsep(&word, "="), node) == 0) {
             return true;
         }
     }
@@ -21,16 +23,18 @@ is_listed(const char *list, const char *node)
 static void
 check_votes(struct overview *o, const struct xml_node **nodes)
 {
-    const struct xml_node *db =
-        xml_select(o->cib->resources, "clone/primitive[@id='db'][@provider='ocf-aws']");
+    const struct xml_node *db = resource_find(o->cib, "db");
 
-    if (cib_is(db, "type", "pgsql") && o->snapshot->quorum.has_device) {
+    if (db == nullptr || !known_postgresql_is_pair(o->cib, db)) {
+        return;
+    }
+    if (o->snapshot->quorum.has_device) {
         FINDING(&o->findings, "database-quorum-device", "resource", "db");
     }
-    for (size_t i = 0; db != nullptr && nodes[i] != nullptr; i++) {
+    for (size_t i = 0; nodes[i] != nullptr; i++) {
         const char *node = cib_attribute(nodes[i], "uname");
 
-        if (!is_listed(resource_parameter(o->cib, db, "node_list", node), node)) {
+        if (!is_listed(resource_parameter(o->cib, db, "nodes", ""), node)) {
             FINDING(&o->findings, "database-third-node", "resource", "db", "added", node);
         }
     }

@@ -3,6 +3,7 @@
 #include "base/text.h"
 #include "check/node_checks.h"
 #include "cluster/failed_operation.h"
+#include "cluster/known_services.h"
 #include "cluster/resources.h"
 #include "verdict/database_pair.h"
 #include "verdict/rules.h"
@@ -36,6 +37,15 @@ is_early(const struct overview *o, const struct service *s, uint64_t at_s)
     return o->snapshot->at_s < s->changed_s + OVERVIEW_SETTLE_S && at_s < s->changed_s + CONNECT_S;
 }
 
+static bool
+has_offered_standby(const struct overview *o, const char *resource, const char *active)
+{
+    return xml_select(o->cib->status,
+                      "node_state[@uname != '%s']/transient_attributes/*/*[@name='master-%s']"
+                      "[@value > 0]",
+                      active, resource) != nullptr;
+}
+
 /* What a database has said counts while it runs in the same role. */
 bool
 database_finding_applies(const struct overview *o, const char *node, const struct report_part *p,
@@ -62,6 +72,10 @@ database_finding_applies(const struct overview *o, const char *node, const struc
         (is_replicated && role != nullptr &&
          is_active != (strcmp(finding_get(role, "value"), "active") == 0))) {
         return false;
+    }
+    /* The standby gets its score only when commits wait for it again. */
+    if (finding_is(f, "commits-alone")) {
+        return is_active && !has_offered_standby(o, p->resource, node);
     }
     if (IS_ANY(f, "database-not-checked", "database-files-unread")) {
         return !is_early(o, s, p->at_s);
@@ -122,14 +136,6 @@ is_starting(const struct overview *o, const char *id)
                       id, PASSING_S, NUMBER(o->snapshot->at_s)) == nullptr;
 }
 
-/* The agents say this at each start and switchover, with advice for the case that it lasts. */
-static bool
-is_usual_wait(const struct overview *, const struct finding *f, const void *)
-{
-    return finding_is(f, "database-waits") &&
-           text_begins_with(finding_get(f, "text"), "no database is promoted;");
-}
-
 /* The agents' attribute outlasts a stop, and its advice is for a database that is to run. */
 static bool
 is_wait_of_disabled(const struct overview *o, const struct finding *f, const void *)
@@ -138,11 +144,36 @@ is_wait_of_disabled(const struct overview *o, const struct finding *f, const voi
            resource_is_disabled(o->cib, resource_find(o->cib, "db"));
 }
 
+static bool
+is_wait_of_active(const struct overview *o, const struct finding *f, const void *)
+{
+    return finding_is(f, "database-waits") &&
+           simulation_instance(o->plan.before, "db", true, finding_get(f, "node")) != nullptr;
+}
+
+/* The agent of two nodes says at once that commits wait. The next check says since when. */
+static void
+take_wait_of_active(struct overview *o)
+{
+    const struct xml_node *db = resource_find(o->cib, "db");
+    const char *now = NUMBER(o->snapshot->at_s);
+
+    if (db == nullptr || !known_postgresql_is_pair(o->cib, db) ||
+        overview_drop(o, is_wait_of_active, nullptr) == 0) {
+        return;
+    }
+    for (const struct finding *f = o->findings.items; f < o->findings.items + o->findings.n; f++) {
+        if (finding_is(f, "commits-wait") && strcmp(finding_get(f, "resource"), "db") == 0) {
+            return;
+        }
+    }
+    FINDING(&o->findings, "commits-wait", "resource", "db", "port",
+            resource_parameter(o->cib, db, "pgport", "5432"), "since", now, "checked", now);
+}
+
 static void
 mark_passing(struct overview *o)
 {
-    bool starts = false;
-
     for (size_t i = 0; i < o->findings.n; i++) {
         struct finding *f = &o->findings.items[i];
 
@@ -153,17 +184,7 @@ mark_passing(struct overview *o)
         } else if (IS_ANY(f, "none-promoted", "service-down") &&
                    is_starting(o, finding_get(f, "resource"))) {
             f->kind = catalogue_find("database-starting");
-            starts = true;
         }
-    }
-    for (size_t i = 0; i < o->services.n; i++) {
-        const struct service *s = &o->services.items[i];
-
-        starts = starts || (resource_is_promotable(s->main) && database_is_known(o->cib, s->main) &&
-                            (s->state == SERVICE_MOVING || s->state == SERVICE_RUNNING));
-    }
-    if (starts) {
-        (void)overview_drop(o, is_usual_wait, nullptr);
     }
 }
 
@@ -322,6 +343,7 @@ databases_check(struct overview *o)
     }
     extend_to_standbys(o);
     block_standbys(o);
+    take_wait_of_active(o);
     mark_passing(o);
     (void)overview_drop(o, is_wait_of_disabled, nullptr);
 }

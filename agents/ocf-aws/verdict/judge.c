@@ -51,6 +51,10 @@ check_settings(struct overview *o)
 static void
 judge_clients(const struct overview *o, struct service *s)
 {
+    if (s->state == SERVICE_UNKNOWN) {
+        s->clients = CLIENTS_UNKNOWN;
+        return;
+    }
     s->clients = s->state == SERVICE_RUNNING ? CLIENTS_SERVED : CLIENTS_LOST;
     for (const struct finding *f = o->findings.items; f < o->findings.items + o->findings.n; f++) {
         const char *on = finding_get(f, "on");

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Find out from the scheduler's output where a service runs, and whether it is moving. */
+#include "cluster/known_services.h"
 #include "cluster/resources.h"
 #include "verdict/rules.h"
 
@@ -98,6 +99,10 @@ explain_stop(struct overview *o, const struct service *s, const struct xml_node 
             }
             return SERVICE_ELSEWHERE;
         }
+    }
+    /* The finding upgrade-needed says what to do. */
+    if (known_postgresql_is_former(o->cib, member)) {
+        return SERVICE_UNKNOWN;
     }
     if (resource_is_promotable(member) &&
         simulation_instance(o->plan.before, resource_id(member), false, nullptr) != nullptr) {

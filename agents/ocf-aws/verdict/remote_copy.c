@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Report the states that ocf:ocf-aws:remote-copy publishes for the data of each node. */
+/* Report the states that the watcher of a copy in another region publishes on each node. */
 #include "base/parse.h"
 #include "cluster/node_attribute.h"
 #include "cluster/resources.h"

@@ -3,13 +3,16 @@
 #define OCF_AWS_SNAPSHOT_H
 
 #include "check/report.h"
+#include "cluster/known_services.h"
 #include "cluster/quorum.h"
 
 /*
  * Each of these resources has a private attribute, whose name is the prefix and its id. The CIB of
  * a snapshot has it among the transient attributes.
  */
-#define REMOTE_COPIES      ".//primitive[@provider='ocf-aws'][@type='remote-copy']"
+#define REMOTE_COPIES                                                                              \
+    ".//primitive[@provider='ocf-aws' and @type='remote-copy' or "                                 \
+    "@provider='aws' and @type='postgresql' and @id='" POSTGRESQL_COPY "']"
 #define REMOTE_COPY_PREFIX "aws-copy-"
 
 /* All that the cluster knows about itself at one moment. Taking it calls no AWS service. */

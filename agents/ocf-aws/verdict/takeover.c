@@ -145,13 +145,12 @@ started_s(const struct overview *o, const char *resource, const char *node)
 static bool
 is_held_back(const struct overview *o, const struct xml_node *member, const char *score)
 {
-    /* DRBD bans a replica with old data. only-complete-data admits a synchronous standby. */
+    /* DRBD bans a replica with old data. */
     return cib_score(score) <= 0 ||
            xml_select(
                o->cib->root,
-               "constraints/rsc_location[@rsc='%s'][starts-with(@id, 'drbd-fence-by-handler') or "
-               "@id='only-complete-data' and %d != 100]",
-               resource_id(resource_top(member)), cib_score(score)) != nullptr;
+               "constraints/rsc_location[@rsc='%s'][starts-with(@id, 'drbd-fence-by-handler')]",
+               resource_id(resource_top(member))) != nullptr;
 }
 
 /* Report a replica that runs or is starting, but that is not offered for a promotion. */

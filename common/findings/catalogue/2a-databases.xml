@@ -9,6 +9,13 @@
     <details-ja>接続と参照は可能です。同期レプリケーションを手動で無効にしないでください。フェイルオーバーでコミットが失われます。</details-ja>
     <page>operate/postgresql.md#a-fenced-node-comes-back</page>
   </finding>
+  <finding id="commits-alone" scope="resource" severity="warning">
+    <cause>{resource} commits without a standby, so only {database} has the new commits</cause>
+    <cause-ja>{resource} は待機系なしでコミットしているため、新しいコミットは {database} にしかありません</cause-ja>
+    <remedy>bring the other database back; until it has caught up, keep {database} and its volume</remedy>
+    <remedy-ja>もう一方のデータベースを復旧する。それが追い付くまでは、{database} とそのボリュームを維持する</remedy-ja>
+    <page>operate/postgresql.md#a-fenced-node-comes-back</page>
+  </finding>
   <finding id="database-not-asked" scope="resource" severity="unknown" clients="unknown">
     <cause>it is not known whether commits wait: {error}</cause>
     <cause-ja>コミットが待たされているかどうかを確認できません: {error}</cause-ja>

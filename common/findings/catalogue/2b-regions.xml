@@ -90,8 +90,8 @@
   <finding id="copy-unknown" scope="resource" severity="unknown">
     <cause>{node} does not say how complete its data is</cause>
     <cause-ja>{node} のデータがどこまでそろっているかが不明です</cause-ja>
-    <remedy>check that {watcher} runs and is monitored on {node}, and read its messages there with journalctl -t ocf-aws-remote-copy</remedy>
-    <remedy-ja>{node} で {watcher} が稼働し監視されていることを確認し、journalctl -t ocf-aws-remote-copy でそのメッセージを確認する</remedy-ja>
+    <remedy>check that {watcher} runs and is monitored on {node}, and read its messages there with journalctl --grep "remote-copy|db-copy"</remedy>
+    <remedy-ja>{node} で {watcher} が稼働し監視されていることを確認し、journalctl --grep "remote-copy|db-copy" でそのメッセージを確認する</remedy-ja>
     <page>operate/disaster-recovery.md</page>
   </finding>
 </findings>

@@ -57,7 +57,6 @@
   <phrase id="result-promoted" en="promoted" ja="昇格している"/>
   <phrase id="result-failed-promoted" en="failed while promoted" ja="昇格中の障害"/>
   <phrase id="timed-out" en="timed out" ja="タイムアウト"/>
-  <phrase id="needs-rejoin" en="the database must first be compared with the active one; run on its node: ocf-aws rejoin db" ja="先に、このデータベースを稼働系と比較する必要があります。そのノードで実行: ocf-aws rejoin db"/>
   <phrase id="may-have-diverged" en="the database may have diverged; copy it from the active one before it starts again" ja="データベースの内容が稼働系と食い違っている可能性があります。起動する前に、稼働系からコピーし直してください"/>
   <phrase id="advises-force" en="its agent advises to override a guard; read the log of Pacemaker on that node, and save the data first" ja="エージェントが保護機能の解除を勧めています。そのノードの Pacemaker のログを確認し、先にデータをバックアップしてください"/>
   <phrase id="only-loopback" en="it listened only on a loopback address" ja="ループバックアドレスでしか待ち受けていませんでした"/>
