@@ -11,7 +11,7 @@
 /* These characters need no quotes in a connection string or a pattern. */
 #define NAME_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-"
 
-constexpr size_t NODES_MIN = 3;
+constexpr size_t NODES_MIN = 2;
 
 static const struct param rows[] = {
     {.name = "pgdata",
@@ -69,10 +69,10 @@ static const struct param rows[] = {
      .flags = PARAM_ASCII,
      .offset = offsetof(struct params, nodes),
      .shortdesc = {"Nodes that replicate", "レプリケーションするノード"},
-     .longdesc = {"NAME=ADDRESS for each of three or more nodes, separated by spaces. The resource "
+     .longdesc = {"NAME=ADDRESS for each of two or more nodes, separated by spaces. The resource "
                   "must then be a promotable clone with notify=true. Leave it out for a database "
                   "that moves with its disk.",
-                  "3 台以上の各ノードについて、名前=アドレス を空白で区切って指定します。その場合、"
+                  "2 台以上の各ノードについて、名前=アドレス を空白で区切って指定します。その場合、"
                   "リソースは notify=true の昇格可能なクローンにします。ディスクと共に移動する"
                   "データベースでは省略します。"}},
     {.name = "node_directory",
@@ -85,6 +85,15 @@ static const struct param rows[] = {
           "this node. It must be outside the data directory, which is copied between nodes.",
           "nodes を指定する場合に、パスワードとこのノードに関する記録を置くディレクトリ。"
           "データディレクトリはノード間で複製されるため、その外に置きます。"}},
+    {.name = "state_directory",
+     DIRECTORY,
+     .default_text = "/srv/postgresql-state",
+     .offset = offsetof(struct params, state_directory),
+     .shortdesc = {"Directory of the state of two nodes", "2 ノード構成の状態のディレクトリ"},
+     .longdesc = {"With two nodes, the directory in which the agent records whether the other node "
+                  "has all commits. It must be on the volume of the data, outside its directory.",
+                  "2 ノード構成で、相手ノードに全コミットがあるかどうかを記録するディレクトリ。"
+                  "データと同じボリュームで、データディレクトリの外に置きます。"}},
     {},
 };
 
@@ -168,6 +177,7 @@ params_check(struct ocf_ctx *ctx, struct err *e)
     TRY(check_path("socketdir", p->sockets, true, e));
     TRY(check_path("logfile", p->log, false, e));
     TRY(check_path("node_directory", p->node_directory, true, e));
+    TRY(check_path("state_directory", p->state_directory, true, e));
     TRY(p->nodes == nullptr ? 0 : read_nodes(p, &(struct world){}, &(struct node){}, e));
     /* Only the cluster says what kind of resource this is. */
     if (ctx->operation != OCF_OP_START || !ocf_is_run_by_cluster()) {
@@ -206,6 +216,7 @@ params_apply(struct ocf_ctx *ctx, struct world *w, struct node *n, struct err *e
     TRY(p->nodes == nullptr ? 0 : read_nodes(p, w, n, e));
     w->replica = (struct replica){.server = &w->server,
                                   .name = n->n > 0 && n->self != NO_MEMBER ? n->names[n->self] : "",
-                                  .directory = p->node_directory};
+                                  .directory = p->node_directory,
+                                  .state_directory = p->state_directory};
     return 0;
 }

@@ -13,6 +13,7 @@ struct params {
     const char *log;
     const char *nodes; /* nullptr for a plain resource */
     const char *node_directory;
+    const char *state_directory;
     uint16_t port;
     /* No parameters: the texts to which the members of a node point. */
     char names[NODES_MAX][64];

@@ -130,7 +130,7 @@ main(int argc, char **argv)
 {
     static const struct metadata_action actions[] = {
         {.name = "start", .timeout_s = 60},
-        {.name = "stop", .timeout_s = 60},
+        {.name = "stop", .timeout_s = 30},
         {.name = "monitor", .timeout_s = 30, .interval_s = 6},
         {.name = "monitor", .timeout_s = 30, .interval_s = 5, .role = "Promoted"},
         {.name = "promote", .timeout_s = 120},

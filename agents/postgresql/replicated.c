@@ -30,7 +30,13 @@ notify(struct node *n)
     if (strcmp(meta("notify_operation"), "promote") == 0 && chosen != NO_MEMBER) {
         return is_before ? clone_before_promotion(n, chosen) : clone_after_promotion(n, chosen);
     }
-    return strcmp(meta("notify_operation"), "start") == 0 && !is_before ? clone_after_start(n) : 0;
+    if (is_before) {
+        return 0;
+    }
+    if (strcmp(meta("notify_operation"), "stop") == 0) {
+        return clone_after_stop(n);
+    }
+    return strcmp(meta("notify_operation"), "start") == 0 ? clone_after_start(n) : 0;
 }
 
 /* What needs no decision. The password of the node may have changed. */

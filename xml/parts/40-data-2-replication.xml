@@ -17,11 +17,8 @@
   <set name="group" value=""/>
   <set name="promotable" value="db"/>
   <add name="node_ports" value="tcp/5432"/>
-  <add name="node_names" each="n,a in nodes" value="{n}"/>
-  <add name="node_addresses" each="n,a in nodes" value="{a}" join=","/>
-  <set name="has_own_agent" value="yes" if="node_count=3"/>
-  <set name="has_paf" cib="resources//primitive[@id='db'][@type='pgsqlms']"/>
-  <refuse if="has_paf" en="The database db still has the agent of an earlier version; first run: ocf-aws upgrade"
+  <set name="has_former_agent" cib="resources//primitive[@id='db'][@type='pgsqlms' or @type='pgsql']"/>
+  <refuse if="has_former_agent" en="The database db still has the agent of an earlier version; first run: ocf-aws upgrade"
     ja="データベース db は以前のバージョンのエージェントを使っています。先に実行してください: ocf-aws upgrade"/>
   <!-- An upgraded database may have its socket in /tmp, and a change would restart all databases. -->
   <set name="present_sockets" cib="resources//primitive[@id='db'][@type='postgresql']/*/nvpair[@name='socketdir']"/>
@@ -31,10 +28,6 @@
   <set name="assigns_late" value="yes" if="addresses addresses={one_address} !region_ips"/>
   <add name="followers" value="{prefix}address" if="assigns_late"/>
   <set name="early" value="{assigners}" if="assigns_late"/>
-  <!-- libpq would verify the certificate if the user postgres had a root.crt. A change would restart both databases. -->
-  <set name="is_verified" cib="resources//primitive[@id='db']/*/nvpair[@name='primary_conninfo_opt'][not(contains(@value, 'sslrootcert'))]"/>
-  <set name="unverified" value=" sslrootcert=/nonexistent sslcert=/nonexistent" if="!is_verified"/>
-  <set name="unverified" value=" sslrootcert=/nonexistent sslcert=/nonexistent" if="remote_nodes"/>
   <password name="password" if="!replica"/>
 
   <resource id="{prefix}volume" agent="ocf:ocf-aws:Filesystem" like="volume-check" clone="yes" rank="20"
@@ -48,7 +41,7 @@
       ja="バインドマウントを通して書き込むため、クラスターがボリューム自体をアンマウントすることはない。"/>
   </resource>
   <resource id="{prefix}volume" like="bind-mount"/>
-  <resource id="db" agent="ocf:aws:postgresql" clone="yes" rank="25" if="node_count=3"
+  <resource id="db" agent="ocf:aws:postgresql" clone="yes" rank="25"
     en="The agent promotes only a database that has all acknowledged commits. `/usr/libexec/ocf-aws/postgresql` depends on the name `db`."
     ja="エージェントは、完了済みのコミットをすべて持つデータベースだけを昇格させる。`/usr/libexec/ocf-aws/postgresql` は、リソース名 `db` を前提とする。">
     <param name="bindir" value="{programs}" own="yes"
@@ -68,74 +61,29 @@
     <clone-meta name="notify" value="true"
       en="Required: the agent compares the data of the standbys in notifications."
       ja="必須。エージェントは、通知の処理で待機系のデータを比較する。"/>
+    <clone-meta name="priority" value="{priority}" if="priority node_count=2"
+      en="`priority-fencing-delay` needs a priority. The promoted instance counts one more."
+      ja="`priority-fencing-delay` に必要な優先度。昇格したインスタンスには 1 が加算される。"/>
     <op name="start" timeout="60s"/>
-    <op name="stop" timeout="120s"/>
+    <op name="stop" timeout="120s" if="node_count=3"/>
+    <op name="stop" timeout="30s" if="node_count=2"
+      en="Commits wait until a standby that hangs has been stopped or fenced, so its stop is short."
+      ja="応答しない待機系を停止またはフェンシングするまでコミットが待たされるため、停止の待ち時間を短くする。"/>
     <op name="promote" timeout="120s"/>
     <op name="demote" timeout="120s"/>
     <op name="notify" timeout="60s"/>
-    <op name="monitor" interval="5s" timeout="30s" role="Promoted"
-      en="Pacemaker needs different intervals for the two roles. A timeout counts as a failure, so even a busy node must answer within it."
-      ja="Pacemaker では、ロールごとに異なる監視間隔が必要である。タイムアウトも失敗に数えるため、高負荷のノードでも応答できる長さにする。"/>
-    <op name="monitor" interval="6s" timeout="30s" role="Unpromoted"
-      en="Pacemaker needs different intervals for the two roles. A timeout counts as a failure, so even a busy node must answer within it."
-      ja="Pacemaker では、ロールごとに異なる監視間隔が必要である。タイムアウトも失敗に数えるため、高負荷のノードでも応答できる長さにする。"/>
-  </resource>
-  <resource id="db" agent="ocf:ocf-aws:pgsql" clone="yes" rank="25" if="node_count=2"
-    en="The scripts and the rule `only-complete-data` depend on the name `db`."
-    ja="スクリプトとルール `only-complete-data` は、リソース名 `db` を前提とする。">
-    <param name="pgctl" value="{programs}/pg_ctl" own="yes"
-      en="The paths of PostgreSQL, as in `/usr/libexec/ocf-aws/postgresql`."
-      ja="PostgreSQL のパス。`/usr/libexec/ocf-aws/postgresql` と同じにする。"/>
-    <param name="pgdata" value="{volume}/postgresql"/>
-    <param name="socketdir" value="{sockets}"/>
-    <param name="tmpdir" value="/srv/postgresql-node"/>
-    <param name="psql" value="/usr/libexec/ocf-aws/postgresql-psql"
-      en="Required: with the real `psql`, the agent lets the database acknowledge commits alone as soon as the standby's connection ends, and a failover loses them."
-      ja="必須。通常の `psql` では、待機系との接続が切れた時点で単独稼働に移行し、その後のコミットがフェイルオーバーで失われる。"/>
-    <param name="recovery_end_command" value="rm -f /srv/postgresql-state/replicated; sync /srv/postgresql-state /srv/postgresql-node"
-      en="Required: a promoted database acknowledges commits alone at first. This command records that on disk, with the agent's lock file, before the first commit."
-      ja="必須。昇格直後のデータベースは、単独でコミットを完了する。最初のコミットの前に、その事実をエージェントのロックファイルと共にディスクに記録する。"/>
-    <param name="rep_mode" value="sync"
-      en="A commit waits until the standby has it on disk."
-      ja="待機系がディスクに書き込むまで、コミットを完了しない。"/>
-    <param name="node_list" value="{node_names}" own="yes"
-      en="The names of the nodes and their own addresses. The standby tries both. It does not use the virtual IP address, which leaves before the active database has sent its last records."
-      ja="ノード名と、各ノード自身のアドレス。待機系は両方に接続を試みる。仮想 IP アドレスは、稼働系が最後の WAL レコードを送る前に外れるため、使わない。"/>
-    <param name="master_ip" value="{node_addresses}" own="yes"/>
-    <param name="repuser" value="replicator"
-      en="The role that `/usr/libexec/ocf-aws/postgresql` creates for replication."
-      ja="`/usr/libexec/ocf-aws/postgresql` が作成するレプリケーション用のロール。"/>
-    <param name="primary_conninfo_opt" value="passfile=/srv/postgresql-node/pgpass target_session_attrs=read-write tcp_user_timeout=2000 keepalives_idle=1 keepalives_interval=1{unverified}"
-      en="The standby connects only to the active database. The settings of TCP end an attempt to connect to a node that is off or was frozen."
-      ja="待機系は、稼働系のデータベースにだけ接続する。TCP の設定は、停止またはフリーズしたノードへの接続を打ち切る。"/>
-    <param name="stop_escalate_in_slave" value="10"
-      en="Commits wait until a standby that hangs has been stopped or fenced, so its stop is short."
-      ja="応答しない待機系を停止またはフェンシングするまでコミットが待たされるため、停止の待ち時間を短くする。"/>
-    <clone-meta name="promotable" value="true"
-      en="The database runs on each node, and the cluster promotes one of them."
-      ja="全ノードでデータベースを動かし、そのうち 1 つをクラスターが昇格させる。"/>
-    <clone-meta name="notify" value="true"
-      en="Required: a notification tells the active database that the standby has stopped."
-      ja="必須。待機系の停止を、通知で稼働系のデータベースに伝える。"/>
-    <clone-meta name="priority" value="{priority}" if="priority"
-      en="`priority-fencing-delay` needs a priority. The promoted instance counts one more."
-      ja="`priority-fencing-delay` に必要な優先度。昇格したインスタンスには 1 が加算される。"/>
-    <op name="start" timeout="120s"/>
-    <op name="stop" timeout="30s"
-      en="Commits wait until a standby that hangs has been stopped or fenced, so its stop is short."
-      ja="応答しない待機系を停止またはフェンシングするまでコミットが待たされるため、停止の待ち時間を短くする。"/>
-    <op name="promote" timeout="120s"/>
-    <op name="demote" timeout="120s"/>
-    <op name="notify" timeout="60s"
-      en="A notification only changes the mode of the replication."
-      ja="通知の処理は、レプリケーションのモードを切り替えるだけである。"/>
-    <op name="monitor" interval="3s" timeout="60s" role="Promoted"
+    <op name="monitor" interval="3s" timeout="60s" role="Promoted" if="node_count=2"
       en="This monitor hangs with the volume, whose check must fail first. Otherwise fencing would wait for a stop that hangs, too. So the timeout is longer than the interval and the timeout of that check together."
       ja="ボリュームが応答しないと、この監視も終わらない。この監視が先に失敗すると、終わらない停止処理を待つ分だけフェンシングが遅れる。そのため、タイムアウトはボリュームの監視の間隔とタイムアウトの合計より長くする。"/>
-    <op name="monitor" interval="4s" timeout="60s" role="Unpromoted"
+    <op name="monitor" interval="4s" timeout="60s" role="Unpromoted" if="node_count=2"
       en="This monitor hangs with the volume, whose check must fail first. Otherwise fencing would wait for a stop that hangs, too. So the timeout is longer than the interval and the timeout of that check together."
       ja="ボリュームが応答しないと、この監視も終わらない。この監視が先に失敗すると、終わらない停止処理を待つ分だけフェンシングが遅れる。そのため、タイムアウトはボリュームの監視の間隔とタイムアウトの合計より長くする。"/>
-    <op name="methods" timeout="5s"/>
+    <op name="monitor" interval="5s" timeout="30s" role="Promoted" if="node_count=3"
+      en="Pacemaker needs different intervals for the two roles. A timeout counts as a failure, so even a busy node must answer within it."
+      ja="Pacemaker では、ロールごとに異なる監視間隔が必要である。タイムアウトも失敗に数えるため、高負荷のノードでも応答できる長さにする。"/>
+    <op name="monitor" interval="6s" timeout="30s" role="Unpromoted" if="node_count=3"
+      en="Pacemaker needs different intervals for the two roles. A timeout counts as a failure, so even a busy node must answer within it."
+      ja="Pacemaker では、ロールごとに異なる監視間隔が必要である。タイムアウトも失敗に数えるため、高負荷のノードでも応答できる長さにする。"/>
   </resource>
   <colocation each="w in followers" id="{w}-with-active" resource="{w}" with="db-clone" with-role="Promoted" score="INFINITY"
     en="The address is on the node of the active database."
@@ -146,16 +94,6 @@
   <order each="w in followers" if="!early.{w}" id="promote-then-{w}" first="db-clone" first-action="promote" then="{w}" then-action="start"
     en="The address comes after the promotion and leaves before the demotion."
     ja="アドレスは昇格の後に付け、降格の前に外す。"/>
-  <location id="only-complete-data" resource="db-clone" role="Promoted" score="-INFINITY" join="and" if="node_count=2"
-    en="Required: the agent offers a standby for promotion because of an entry in the CIB, which is outdated on a node that was away. This rule allows only a node that the other one has declared complete, a synchronous standby (score 100), and the database that is active already."
-    ja="必須。エージェントは CIB の記録を基に待機系を昇格の候補にするが、離脱していたノードではその記録が古い。昇格を許すのは、全コミットがあると相手が確認したノード、同期中の待機系 (スコア 100)、既に稼働系のデータベースだけとする。">
-    <when attribute="db-complete" is="not_defined"/>
-    <when attribute="master-db" is="ne" value="100"/>
-    <when attribute="db-status" is="ne" value="PRI"/>
-  </location>
-  <alert id="db-alert" path="/usr/libexec/ocf-aws/postgresql-alert" if="node_count=2"
-    en="This agent sets `db-complete`, and reports fencing to the active database."
-    ja="属性 `db-complete` を設定し、フェンシングの完了を稼働系のデータベースに伝える。"/>
 
   <file name="postgresql.conf">
     <line text='nodes="{nodes}"'/>
@@ -171,7 +109,7 @@
 
   <step of="node" file="replication-facts.sh" rank="3" uses="volume"/>
   <step of="node" file="replication-remove.sh" rank="4" uses="programs"/>
-  <step of="node" file="replication.sh" rank="60" uses="name first_node has_own_agent volume import" en="the database: created or imported on the first node, copied on the others" ja="データベースの準備 (最初のノードで作成または取り込み、他のノードへ複製)"/>
+  <step of="node" file="replication.sh" rank="60" uses="name first_node volume import" en="the database: created or imported on the first node, copied on the others" ja="データベースの準備 (最初のノードで作成または取り込み、他のノードへ複製)"/>
   <step of="cluster" file="replication-facts.sh" rank="10" uses="volume"/>
   <step of="cluster" file="replication.sh" rank="50" uses="import" en="the database stops, for the cluster to start it" ja="クラスターに引き渡すためのデータベースの停止"/>
 </part>

@@ -2,6 +2,7 @@
 #include "actions/clone.h"
 
 #include "actions/comparison.h"
+#include "actions/pair.h"
 #include "actions/standby.h"
 
 #define STRAY "the database was opened for writing outside the cluster"
@@ -54,16 +55,24 @@ clone_start(struct node *n)
     return view.role == SERVER_STANDBY ? 0 : rc;
 }
 
+static int
+end_work(struct node *n)
+{
+    TRY(is_pair(n) ? DO(n, end_vouching) : 0);
+    return DO(n, end_repair);
+}
+
 int
 clone_stop(struct node *n)
 {
-    TRY(DO(n, end_repair));
+    TRY(end_work(n));
     TRY(DO(n, shut_down));
     /* A failed stop gets the node fenced, and none of these matters that much. */
     (void)DO(n, note_resting, false);
     DO(n, forget_written);
     (void)DO(n, detach);
-    (void)DO(n, report, nullptr);
+    /* The commits of the other one of two nodes wait until it reads this. */
+    (void)DO(n, report, is_pair(n) ? &(struct report){.run = RUN_NONE} : nullptr);
     (void)DO(n, set_score, n->self, SCORE_NONE);
     (void)DO(n, explain, nullptr);
     return 0;
@@ -79,7 +88,7 @@ remember_own_promotion(struct node *n, struct comparison *c, bool keeps_timeline
     struct membership m = comparison_members(n, c, members);
 
     remember_promotion(&m, n->self);
-    for (size_t i = 0; keeps_timeline && i < n->n; i++) {
+    for (size_t i = 0; keeps_timeline && !is_pair(n) && i < n->n; i++) {
         if (i != n->self && members[i].had.timeline == c->data.end.timeline) {
             m.unfollowed = NO_MEMBER;
         }
@@ -92,7 +101,8 @@ static int
 open_for_writing(struct node *n, const struct server_view *view, struct comparison *c)
 {
     /* After --force, an absent node may have more of this timeline, or a later promotion. */
-    const bool reopens = can_reopen(n, view, &c->data) && c->memory.forced != n->self;
+    const bool is_forced = c->memory.forced == n->self;
+    const bool reopens = can_reopen(n, view, &c->data) && !is_forced;
     /* A primary that only goes on with its timeline is still covered by its record. */
     const struct promotion record =
         reopens ? record_reviewed(n, &c->data, CLUSTER_ROLE_ACTIVE, c->reports, n->n)
@@ -103,6 +113,7 @@ open_for_writing(struct node *n, const struct server_view *view, struct comparis
     TRY(DO(n, store_record, &record));
     TRY(c->volumes == VOLUMES_OWN ? 0 : DO(n, accept_volumes));
     TRY(DO(n, report, &(struct report){.is_active = true, .member.record = record}));
+    TRY(is_pair(n) ? pair_go_alone(n, c->reports, is_forced) : 0);
     TRY(DO(n, note_resting, false));
     return reopens ? DO(n, start_primary) : DO(n, promote, c->data.end);
 }
@@ -138,11 +149,12 @@ clone_promote(struct node *n)
 int
 clone_demote(struct node *n)
 {
-    TRY(DO(n, end_repair));
+    TRY(end_work(n));
     TRY(DO(n, note_resting, true));
     TRY(DO(n, shut_down));
-    /* Neither failure keeps the database open, and the next action repeats both steps. */
+    /* None of these failures keeps the database open, and the next action repeats the steps. */
     (void)DO(n, keep_closed);
+    (void)(is_pair(n) ? DO(n, let_commit_alone, false) : 0);
     (void)DO(n, report, nullptr);
     return 0;
 }
@@ -168,6 +180,18 @@ clone_after_start(struct node *n)
     return view.role == SERVER_STANDBY || (view.role == SERVER_DOWN && notes.is_resting)
                ? standby_tend(n, &view)
                : 0;
+}
+
+int
+clone_after_stop(struct node *n)
+{
+    struct server_view view = {};
+
+    if (!is_pair(n) || !DO(n, read_notes).is_announced) {
+        return 0;
+    }
+    TRY(DO(n, look, &view));
+    return view.role == SERVER_PRIMARY ? pair_after_stop(n, &view) : 0;
 }
 
 int
@@ -213,13 +237,28 @@ clone_after_promotion(struct node *n, size_t active)
 
 /* The record of the active database never depends on those of other nodes. */
 static int
-announce(struct node *n)
+announce(struct node *n, const struct server_view *view)
 {
     struct data_view data = {};
 
     TRY(DO(n, read_data, &data));
     record_review(n, &data, CLUSTER_ROLE_ACTIVE, nullptr, 0);
-    return DO(n, report, &(struct report){.is_active = true, .member.record = data.record});
+    return DO(n, report,
+              &(struct report){
+                  .is_active = true, .run = pair_run(n, view), .member.record = data.record});
+}
+
+static int
+watch_active_of_two(struct node *n, const struct server_view *view)
+{
+    const struct notes notes = DO(n, read_notes);
+    enum volume_state volumes = VOLUMES_OWN;
+
+    TRY(DO(n, set_score, n->self, SCORE_ACTIVE));
+    /* Somebody may have restarted it as a standby and promoted it since the last monitor. */
+    TRY(notes.is_announced && notes.reported_run == view->run ? 0 : announce(n, view));
+    TRY(pair_lead(n, view));
+    return DO(n, review_volumes, &volumes);
 }
 
 static int
@@ -237,7 +276,7 @@ watch_active(struct node *n, const struct server_view *view)
                              view->standbys[i].timeline == c.memory.latest.timeline;
     }
     /* Somebody may have restarted it as a standby and promoted it since the last monitor. */
-    TRY(is_known_timeline && DO(n, read_notes).is_announced ? 0 : announce(n));
+    TRY(is_known_timeline && DO(n, read_notes).is_announced ? 0 : announce(n, view));
     struct membership m = comparison_members(n, &c, members);
 
     if (remember_standbys(&m, n->self)) {
@@ -255,7 +294,7 @@ monitor_promoted(struct node *n)
 
     if (DO(n, look, &view) == 0) {
         if (view.role == SERVER_PRIMARY) {
-            (void)watch_active(n, &view);
+            (void)(is_pair(n) ? watch_active_of_two : watch_active)(n, &view);
             return INSTANCE_PROMOTED;
         }
         (void)err_set(n->e, ERR_SERVICE, "the active database %s",
@@ -316,8 +355,8 @@ clone_monitor(struct node *n, bool is_promoted)
     }
     if (view.role != SERVER_STANDBY) {
         state = without_server(n, &view, &notes);
-    } else if (standby_is_at_rest(&view, &notes)) {
-        (void)!standby_watch(n, &view, notes.source);
+    } else if (standby_is_at_rest(n, &view, &notes)) {
+        (void)!standby_watch(n, &view, &notes);
         return state;
     }
     if (state == INSTANCE_UNPROMOTED && DO(n, may_change)) {
@@ -332,11 +371,11 @@ clone_monitor(struct node *n, bool is_promoted)
  * still silent. It has no standby, because none connects without a comparison.
  */
 static bool
-is_foreign(struct node *n, const struct server_view *view, bool was_announced)
+is_foreign(struct node *n, const struct server_view *view, const struct notes *notes)
 {
     struct report reports[NODES_MAX];
     struct data_view data = {};
-    bool is_vouched = was_announced;
+    bool is_vouched = notes->is_announced || notes->commits_alone;
 
     for (size_t i = 0; i < n->n; i++) {
         is_vouched = is_vouched || position_exists(view->standbys[i]);
@@ -356,16 +395,16 @@ is_foreign(struct node *n, const struct server_view *view, bool was_announced)
 }
 
 static enum instance_state
-probe_primary(struct node *n, const struct server_view *view, bool was_announced)
+probe_primary(struct node *n, const struct server_view *view, const struct notes *notes)
 {
-    if (is_foreign(n, view, was_announced)) {
+    if (is_foreign(n, view, notes)) {
         disown_if_restored(n);
         (void)err_set(n->e, ERR_CONFLICT, STRAY);
         return INSTANCE_FAILED;
     }
     /* Without a score, as after a restart of Pacemaker, it would be demoted before its monitor. */
     (void)DO(n, set_score, n->self, SCORE_ACTIVE);
-    (void)!(was_announced ? announce(n) : 0);
+    (void)!(notes->is_announced ? announce(n, view) : 0);
     return INSTANCE_PROMOTED;
 }
 
@@ -383,7 +422,7 @@ clone_probe(struct node *n)
         return view.role == SERVER_PRIMARY ? INSTANCE_FAILED_PROMOTED : INSTANCE_FAILED;
     }
     if (view.role == SERVER_PRIMARY) {
-        return probe_primary(n, &view, notes.is_announced);
+        return probe_primary(n, &view, &notes);
     }
     return view.role == SERVER_STANDBY ? INSTANCE_UNPROMOTED : without_server(n, &view, &notes);
 }
@@ -405,8 +444,11 @@ clone_resume(struct node *n, bool is_forced)
     }
     TRY(comparison_enter(n, &view, &c));
     TRY(DO(n, recall, &c.memory));
-    is_forced = is_forced && c.volumes != VOLUMES_TORN;
+    is_forced =
+        (is_forced && c.volumes != VOLUMES_TORN) || comparison_judge(n, &c, n->self).is_resumable;
     if (is_forced) {
+        /* Each node gets a copy of this memory, which must not tell it that it has never left. */
+        c.memory.unfollowed = is_pair(n) ? NO_MEMBER : c.memory.unfollowed;
         c.memory.forced = n->self;
         c.memory.forced_end = c.reports[n->self].member.end;
     }

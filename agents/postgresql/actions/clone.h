@@ -33,6 +33,7 @@ enum instance_state clone_monitor(struct node *n, bool is_promoted);
 
 /* The notifications. */
 int clone_after_start(struct node *n) OCF_MUST_CHECK;
+int clone_after_stop(struct node *n) OCF_MUST_CHECK; /* of another node */
 int clone_before_promotion(struct node *n, size_t chosen) OCF_MUST_CHECK;
 int clone_after_promotion(struct node *n, size_t active) OCF_MUST_CHECK;
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "actions/comparison.h"
 
+#include "actions/pair.h"
 #include "base/buffer.h"
 
 #include <stdio.h>
@@ -84,7 +85,15 @@ comparison_prepare(struct node *n, const struct server_view *view, struct compar
     TRY(DO(n, review_volumes, &c->volumes));
     record_review(n, &c->data, CLUSTER_ROLE_UNKNOWN, c->reports, n->n);
     *own = (struct report){
+        .run = pair_run(n, view),
         .member = {.record = c->data.record, .is_restored = c->volumes != VOLUMES_OWN}};
+    if (is_pair(n)) {
+        struct claim claim = {};
+
+        TRY(DO(n, read_claim, &claim));
+        own->member.was_alone = !claim.is_replicated;
+        own->member.is_sure = pair_is_sure(n, view, &c->memory);
+    }
     /*
      * A primary that has crashed usually has records that nobody was told about. The standbys need
      * not wait for its recovery, or for room on its volume, if they can prove without it that they
@@ -109,6 +118,7 @@ comparison_enter(struct node *n, const struct server_view *view, struct comparis
 {
     TRY(DO(n, detach));
     TRY(DO(n, read_reports, ret->reports));
+    TRY(is_pair(n) ? DO(n, recall, &ret->memory) : 0);
     TRY(comparison_prepare(n, view, ret));
     TRY(DO(n, report, &ret->reports[n->self]));
     /* Of several nodes that report at once, at least the last one sees all reports. */
@@ -183,7 +193,7 @@ comparison_judge(const struct node *n, const struct comparison *c, size_t member
                                                             : "it is still replaying its WAL");
         return j;
     }
-    switch (may_promote(&m, member, forced)) {
+    switch ((is_pair(n) ? pair_may_promote : may_promote)(&m, member, forced)) {
     case PROMOTE_YES:
         j.is_allowed = true;
         return j;
@@ -196,6 +206,10 @@ comparison_judge(const struct node *n, const struct comparison *c, size_t member
         break;
     case PROMOTE_NO_LOST:
         reason = "all databases lack acknowledged commits";
+        break;
+    case PROMOTE_NO_ALONE:
+        (void)snprintf(j.reason, sizeof(j.reason), "%s was active alone", n->names[1 - member]);
+        advice = "if it is not promoted, run on the node whose data is to be kept";
         break;
     case PROMOTE_NO_STRAY:
         reason = "it was promoted outside the cluster";
@@ -211,8 +225,10 @@ comparison_judge(const struct node *n, const struct comparison *c, size_t member
     if (reason != nullptr) {
         (void)snprintf(j.reason, sizeof(j.reason), "%s", reason);
     }
-    (void)snprintf(j.advice, sizeof(j.advice), "; %s: ocf-aws resume %s --force", advice,
-                   n->resource);
+    j.is_resumable = is_pair(n) && pair_may_resume(&m, member);
+    (void)snprintf(j.advice, sizeof(j.advice), "; %s: ocf-aws resume %s%s",
+                   j.is_resumable ? "this database was active last; to go on with it, run" : advice,
+                   n->resource, j.is_resumable ? "" : " --force");
     return j;
 }
 

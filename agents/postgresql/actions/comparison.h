@@ -37,7 +37,7 @@ bool can_reopen(const struct node *n, const struct server_view *view, const stru
 /*!
  * \brief Read the data of a database that receives nothing, and fill its entry of c->reports
  *
- * The reports of the others must have been read.
+ * The reports of the others must have been read, and on two nodes the memory.
  */
 int comparison_prepare(struct node *n, const struct server_view *view,
                        struct comparison *c) OCF_MUST_CHECK;
@@ -55,7 +55,8 @@ void comparison_keep(const struct membership *m, struct memory *memory);
 
 struct judgement {
     bool is_allowed;
-    size_t newer; /* a member that has more, or NO_MEMBER */
+    bool is_resumable; /* an operator may allow it without accepting a loss */
+    size_t newer;      /* a member that has more, or NO_MEMBER */
     char reason[REASON_MAX];
     char advice[REASON_MAX];
 };

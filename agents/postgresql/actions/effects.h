@@ -18,6 +18,7 @@
 struct report {
     bool is_active;
     bool is_ready;        /* it has little to replay */
+    uint64_t run;         /* of its server, on two nodes */
     struct member member; /* without `had`; it has an end only while it can receive nothing */
 };
 
@@ -25,10 +26,12 @@ struct report {
 struct memory {
     uint64_t serial; /* of two memories, the later one has the higher */
     struct position latest;
-    size_t unfollowed;
+    size_t unfollowed; /* of two nodes, the promoted one even after the other has followed */
     struct position had[NODES_MAX];
     size_t forced; /* the member that the operator has accepted with `forced_end`, or NO_MEMBER */
     struct position forced_end;
+    uint64_t vouched_run; /* of the standby of two, which has all commits while it lasts */
+    bool has_own_copy;    /* this node has not left the cluster since a memory was written */
 };
 
 enum repair_state { REPAIR_NONE, REPAIR_RUNNING, REPAIR_FAILED };
@@ -37,10 +40,16 @@ enum repair_state { REPAIR_NONE, REPAIR_RUNNING, REPAIR_FAILED };
 struct notes {
     bool is_resting;   /* the instance is started, and its server is down on purpose */
     bool is_announced; /* its report says that it is active */
-    size_t source;     /* the member to which it may connect, or NO_MEMBER */
+    bool is_offered;   /* the score that it has written last is positive */
+    uint64_t reported_run;
+    size_t source; /* the member to which it may connect, or NO_MEMBER */
     uint32_t source_timeline;
     enum repair_state repair; /* a failure is forgotten after a while */
     const char *repair_error;
+    /* Of the active one of two nodes. */
+    bool commits_alone;
+    bool is_vouching;
+    uint64_t link; /* the connection of the standby that has had its turn */
 };
 
 enum score { SCORE_NONE, SCORE_BARRED, SCORE_STANDBY, SCORE_ACTIVE };
@@ -78,7 +87,7 @@ struct effects {
     int (*shut_down)(struct node *n);
     int (*keep_closed)(struct node *n); /* whoever starts the server gets a standby */
     int (*admit)(struct node *n, size_t member, uint32_t timeline);
-    int (*detach)(struct node *n); /* afterwards it receives nothing */
+    int (*detach)(struct node *n); /* afterwards it receives nothing, and commits would wait */
 
     /* --- the disk --- */
     int (*store_record)(struct node *n, const struct promotion *p);
@@ -89,6 +98,17 @@ struct effects {
     int (*save_wal)(struct node *n, size_t member, struct position from, struct position to);
     int (*save_data)(struct node *n, size_t member, struct position from);
     int (*rewind)(struct node *n, size_t member);
+
+    /* --- two nodes --- */
+    int (*read_claim)(struct node *n, struct claim *ret);
+    int (*store_claim)(struct node *n, struct claim claim);
+    bool (*is_down)(struct node *n, size_t member);         /* it was fenced or shut down */
+    int (*let_commit_alone)(struct node *n, bool is_alone); /* it takes effect some time later */
+    int (*enforce_waiting)(struct node *n, size_t member);  /* afterwards commits really wait */
+    int (*await_receipt)(struct node *n, size_t member);    /* of all that is flushed by now */
+    int (*begin_vouching)(struct node *n); /* runs pair_vouch() in the background */
+    int (*end_vouching)(struct node *n);
+    void (*note_link)(struct node *n, uint64_t link); /* forget_written() erases it */
 
     /* --- notes and attributes; a value that has not changed is not written again --- */
     int (*note_resting)(struct node *n, bool is_resting);

@@ -2,6 +2,7 @@
 #include "actions/standby.h"
 
 #include "actions/comparison.h"
+#include "actions/pair.h"
 
 #include <sys/param.h>
 
@@ -53,6 +54,7 @@ static int
 relate(struct node *n, size_t active, struct relation *ret)
 {
     struct rewind_facts f = {.end = ret->data.end};
+    struct claim claim = {.is_replicated = true};
 
     TRY(DO(n, ask, active, ret->data.end, &ret->source));
     TRY(require_promoted(n, active, &ret->source));
@@ -63,8 +65,40 @@ relate(struct node *n, size_t active, struct relation *ret)
     f.shared = ret->source.shared;
     f.is_restored = ret->volumes != VOLUMES_OWN;
     f.record = ret->data.record.state;
+    TRY(is_pair(n) ? DO(n, read_claim, &claim) : 0);
+    f.was_alone = !claim.is_replicated;
     ret->verdict = may_rewind(&f);
     return 0;
+}
+
+static int
+report_record(struct node *n, const struct server_view *view, const struct promotion *record)
+{
+    return DO(n, report, &(struct report){.run = pair_run(n, view), .member.record = *record});
+}
+
+static bool
+is_vouched(struct node *n, const struct server_view *view)
+{
+    struct memory m = {};
+
+    return run_is_alive(view->run) && DO(n, recall, &m) == 0 && m.vouched_run == view->run;
+}
+
+/* The active one of two nodes reads the run of its standby only when that makes a connection. */
+static int
+introduce(struct node *n, const struct promotion *record)
+{
+    struct server_view view = {};
+
+    TRY(DO(n, store_claim, (struct claim){.is_replicated = true}));
+    TRY(DO(n, look, &view));
+    TRY(report_record(n, &view, record));
+    if (is_vouched(n, &view)) {
+        return 0;
+    }
+    TRY(DO(n, set_score, n->self, SCORE_BARRED));
+    return DO(n, read_notes).source == NO_MEMBER ? 0 : DO(n, detach);
 }
 
 /*
@@ -77,8 +111,9 @@ connect_covered(struct node *n, const struct server_view *view, size_t active,
                 const struct relation *r)
 {
     (void)DO(n, store_record, &r->source.record); /* see record_review() */
-    TRY(DO(n, report, &(struct report){.member.record = r->source.record}));
+    TRY(is_pair(n) && view->role != SERVER_DOWN ? 0 : report_record(n, view, &r->source.record));
     TRY(view->role == SERVER_DOWN ? wake(n) : 0);
+    TRY(is_pair(n) ? introduce(n, &r->source.record) : 0);
     return DO(n, admit, active, r->source.end.timeline);
 }
 
@@ -102,22 +137,23 @@ standby_connect(struct node *n, const struct server_view *view, size_t active)
 }
 
 static int
-show_fitness(struct node *n, enum volume_state volumes, uint64_t replayed_lsn, uint64_t end_lsn)
+show_fitness(struct node *n, bool has_all, uint64_t replayed_lsn, uint64_t end_lsn)
 {
-    /* `ocf-aws status` has findings for both reasons, which usually pass by themselves. */
-    bool is_fit = volumes == VOLUMES_OWN && has_little_to_replay(replayed_lsn, end_lsn);
+    /* `ocf-aws status` has findings for these reasons, which usually pass by themselves. */
+    bool is_fit = has_all && has_little_to_replay(replayed_lsn, end_lsn);
 
     return offer(n, is_fit ? SCORE_STANDBY : SCORE_BARRED);
 }
 
 static int
-set_aside(struct node *n, size_t active, const struct relation *r)
+set_aside(struct node *n, const struct server_view *view, size_t active, const struct relation *r)
 {
     const struct notes notes = DO(n, read_notes);
 
     TRY(DO(n, detach));
-    TRY(DO(n, report, &(struct report){.member.record = r->data.record}));
+    TRY(report_record(n, view, &r->data.record));
     TRY(standby_rest(n));
+    TRY(is_pair(n) ? report_record(n, &(struct server_view){.run = RUN_NONE}, &r->data.record) : 0);
     if (r->verdict == REWIND_NO) {
         return bar(n, "%s; save what you need, and run: ocf-aws discard %s",
                    is_stray(&r->data.record)
@@ -141,22 +177,25 @@ follow(struct node *n, const struct server_view *view, size_t active, uint64_t e
 
     TRY(read_detached(n, active, &r.data));
     const bool is_compared = notes.source == active && r.data.record.epoch == epoch &&
-                             is_recorded(r.data.end, &r.data.record);
+                             is_recorded(r.data.end, &r.data.record) &&
+                             notes.reported_run == pair_run(n, view);
 
     /* It connects again by itself. To ask a node that has just died would delay the failover. */
     if (is_compared && view->role == SERVER_STANDBY && !view->is_streaming) {
         TRY(DO(n, review_volumes, &r.volumes));
     } else if (relate(n, active, &r) < 0) {
         TRY(view->role == SERVER_DOWN ? standby_rest(n) : 0);
+        TRY(is_pair(n) ? report_record(n, view, &r.data.record) : 0);
         return view->role == SERVER_STANDBY && DO(n, is_offered)
                    ? n->e->code
                    : bar(n, "cannot be compared with the active database: %s", n->e->text);
     } else if (r.verdict != REWIND_NEEDLESS) {
-        return set_aside(n, active, &r);
+        return set_aside(n, view, active, &r);
     } else {
         TRY(connect_covered(n, view, active, &r));
     }
-    return show_fitness(n, r.volumes, MAX(view->replayed_lsn, r.data.restart_lsn), r.data.end.lsn);
+    return show_fitness(n, r.volumes == VOLUMES_OWN && (!is_pair(n) || is_vouched(n, view)),
+                        MAX(view->replayed_lsn, r.data.restart_lsn), r.data.end.lsn);
 }
 
 int
@@ -177,15 +216,16 @@ clone_repair(struct node *n, size_t active)
 }
 
 bool
-standby_is_at_rest(const struct server_view *view, const struct notes *notes)
+standby_is_at_rest(const struct node *n, const struct server_view *view, const struct notes *notes)
 {
     /* On a later timeline, it has missed a promotion of its source and lacks the record. */
     return view->is_streaming && notes->source != NO_MEMBER &&
-           view->received.timeline <= notes->source_timeline;
+           view->received.timeline <= notes->source_timeline &&
+           notes->reported_run == pair_run(n, view);
 }
 
 int
-standby_watch(struct node *n, const struct server_view *view, size_t source)
+standby_watch(struct node *n, const struct server_view *view, const struct notes *notes)
 {
     enum volume_state volumes = VOLUMES_OWN;
     struct source_view active = {};
@@ -197,12 +237,16 @@ standby_watch(struct node *n, const struct server_view *view, size_t source)
     }
     TRY(DO(n, review_volumes, &volumes));
     /* A restored node may have lost commits that it had confirmed, until it has caught up. */
-    if (volumes == VOLUMES_RESTORED && DO(n, ask, source, (struct position){}, &active) == 0 &&
+    if (volumes == VOLUMES_RESTORED &&
+        DO(n, ask, notes->source, (struct position){}, &active) == 0 &&
         DO(n, receives_soon, active.end)) {
         TRY(DO(n, accept_volumes));
         volumes = VOLUMES_OWN;
     }
-    return show_fitness(n, volumes, view->replayed_lsn, view->received.lsn);
+    const bool is_trusted = !is_pair(n) || notes->is_offered || is_vouched(n, view);
+
+    return show_fitness(n, volumes == VOLUMES_OWN && is_trusted, view->replayed_lsn,
+                        view->received.lsn);
 }
 
 /* --- while none is active --- */

@@ -13,10 +13,12 @@ int standby_tend(struct node *n, const struct server_view *view) OCF_MUST_CHECK;
 int standby_connect(struct node *n, const struct server_view *view, size_t active) OCF_MUST_CHECK;
 
 /*! \brief Whether a standby streams from the database with which it was compared. */
-bool standby_is_at_rest(const struct server_view *view, const struct notes *notes);
+bool standby_is_at_rest(const struct node *n, const struct server_view *view,
+                        const struct notes *notes);
 
 /*! \brief The monitor of such a standby. Usually it starts no program. */
-int standby_watch(struct node *n, const struct server_view *view, size_t source) OCF_MUST_CHECK;
+int standby_watch(struct node *n, const struct server_view *view,
+                  const struct notes *notes) OCF_MUST_CHECK;
 
 /*! \brief Remove the records that the active database lacks. This may take long. */
 int clone_repair(struct node *n, size_t active) OCF_MUST_CHECK;

@@ -15,9 +15,27 @@ enum server_role {
     SERVER_PRIMARY,
 };
 
+/* A run is the life of one postmaster. Each has a number of its own, above these two. */
+constexpr uint64_t RUN_UNKNOWN = 0;
+constexpr uint64_t RUN_NONE = 1;
+
+static inline bool
+run_is_alive(uint64_t run)
+{
+    return run > RUN_NONE;
+}
+
+/* The connection of a standby that streams, and has no record that it was not sent. */
+struct sender {
+    uint64_t id; /* 0 if there is none */
+    uint64_t flushed_lsn;
+    bool is_awaited; /* it is in synchronous_standby_names */
+};
+
 /* The running server. Finding this out starts no program. */
 struct server_view {
     enum server_role role;
+    uint64_t run;
     bool is_open;          /* it has answered a query; otherwise only the next member is known */
     uint64_t replayed_lsn; /* of a standby, or less; 0 if not known */
     bool is_held;          /* its replay is paused or delayed, which a promotion ends */
@@ -25,6 +43,8 @@ struct server_view {
     struct position received; /* of a standby that streams */
     /* Of a primary: what the standby of each member has replayed of its timeline. */
     struct position standbys[NODES_MAX];
+    struct sender links[NODES_MAX];
+    uint64_t flushed_lsn;
 };
 
 enum data_state {
@@ -42,6 +62,12 @@ struct data_view {
     struct position end;  /* with its whole ancestry */
     uint64_t restart_lsn; /* where a recovery begins */
     struct promotion record;
+};
+
+/* What one of two nodes has on disk about the other. */
+struct claim {
+    bool is_replicated;   /* that has each commit which this one has acknowledged */
+    uint64_t vouched_run; /* commits wait until this run of the other database has ended */
 };
 
 /* The active database, as another node sees it. */

@@ -79,25 +79,38 @@ hides_timeline(const struct membership *m, struct position end)
            end.timeline <= m->latest.timeline;
 }
 
+/* Returns whether the verdict is the same for any number of members. */
+static bool
+is_obvious(const struct membership *m, size_t self, struct position forced,
+           enum promote_verdict *ret)
+{
+    const struct member *own = &m->members[self];
+
+    if (!position_exists(own->end)) {
+        *ret = PROMOTE_NO_MISSING;
+    } else if (forced.timeline == own->end.timeline && forced.lsn == own->end.lsn) {
+        *ret = PROMOTE_YES;
+    } else if (is_stray(&own->record)) {
+        *ret = PROMOTE_NO_STRAY;
+    } else if (is_later(member_end(&m->members[newest_member(m)]), member_end(own))) {
+        *ret = PROMOTE_NO_NEWER;
+    } else {
+        return false;
+    }
+    return true;
+}
+
 enum promote_verdict
 may_promote(const struct membership *m, size_t self, struct position forced)
 {
     const struct member *own = &m->members[self];
     struct position end = member_end(own);
+    enum promote_verdict verdict = PROMOTE_YES;
     size_t n_running = 0;
     size_t n_intact = 0;
 
-    if (!position_exists(own->end)) {
-        return PROMOTE_NO_MISSING;
-    }
-    if (forced.timeline == own->end.timeline && forced.lsn == own->end.lsn) {
-        return PROMOTE_YES;
-    }
-    if (is_stray(&own->record)) {
-        return PROMOTE_NO_STRAY;
-    }
-    if (is_later(member_end(&m->members[newest_member(m)]), end)) {
-        return PROMOTE_NO_NEWER;
+    if (is_obvious(m, self, forced, &verdict)) {
+        return verdict;
     }
     for (const struct member *each = m->members; each < m->members + m->n; each++) {
         if (position_exists(member_end(each))) {
@@ -153,90 +166,47 @@ remember_standbys(struct membership *m, size_t self)
 
 /* --- two nodes --- */
 
-static enum standby_verdict
-judge_trusted(const struct standby_facts *f)
+enum promote_verdict
+pair_may_promote(const struct membership *m, size_t self, struct position forced)
 {
-    /* It was stopped while the cluster did not manage it, and may have been restored. */
-    if (f->has_started || (position_exists(f->flushed) && is_later(f->confirmed, f->flushed))) {
-        return STANDBY_SUSPECT;
+    const struct member *own = &m->members[self];
+    const struct member *other = &m->members[1 - self];
+    enum promote_verdict verdict = PROMOTE_YES;
+
+    if (is_obvious(m, self, forced, &verdict)) {
+        return verdict;
     }
-    if (f->is_streaming) {
-        return STANDBY_SYNCHRONOUS;
+    if (own->is_restored) {
+        return PROMOTE_NO_RESTORED;
     }
-    return f->is_overdue ? STANDBY_SUSPECT : STANDBY_AWAY;
+    if (own->is_sure) {
+        return PROMOTE_YES;
+    }
+    if (!position_exists(member_end(other))) {
+        return PROMOTE_NO_MISSING;
+    }
+    /* The original volume of a restored node has the commits that followed the snapshot. */
+    return other->was_alone && (other->is_restored || !includes(member_end(own), member_end(other)))
+               ? PROMOTE_NO_ALONE
+               : PROMOTE_YES;
 }
 
-enum standby_verdict
-may_commit_alone(const struct standby_facts *f)
+bool
+pair_may_resume(const struct membership *m, size_t self)
 {
-    if (f->is_gone) {
-        return STANDBY_GONE;
-    }
-    if (f->is_awaited && f->is_trusted) {
-        return judge_trusted(f);
-    }
-    if (!f->is_awaited || !f->is_streaming) {
-        return STANDBY_NONE;
-    }
-    if (f->has_caught_up == ANSWER_UNKNOWN) {
-        return STANDBY_UNEXAMINED;
-    }
-    return f->has_caught_up == ANSWER_YES ? STANDBY_SYNCHRONOUS : STANDBY_CATCHING_UP;
-}
+    const struct member *own = &m->members[self];
+    const struct member *other = &m->members[1 - self];
 
-static struct position
-claimed_end(const struct claim *c)
-{
-    return recorded_end(c->end, &c->record);
-}
-
-/* The commits of a stray were not acknowledged by the cluster. */
-static bool
-has_commits_alone(const struct claim *c)
-{
-    return c->was_alone && !is_stray(&c->record);
-}
-
-enum answer
-is_complete(const struct claim *ours, const struct claim *theirs, bool is_still_alone)
-{
-    if (ours->is_restored == ANSWER_YES || is_stray(&ours->record) || has_commits_alone(theirs)) {
-        return ANSWER_NO;
+    if (!own->was_alone || own->is_restored || !position_exists(member_end(own))) {
+        return false;
     }
-    if (is_still_alone) {
-        return ANSWER_YES;
-    }
-    if (!position_exists(claimed_end(theirs))) {
-        return ANSWER_UNKNOWN;
-    }
-    return is_later(claimed_end(theirs), claimed_end(ours)) ? ANSWER_NO : ANSWER_YES;
-}
-
-enum resume_verdict
-may_resume(const struct claim *ours, const struct claim *theirs, bool was_found_complete)
-{
-    /* A database that has run since its cluster started may have more than it says. */
-    if (ours->is_restored == ANSWER_YES) {
-        return RESUME_NO_RESTORED;
-    }
-    if (is_stray(&ours->record)) {
-        return RESUME_NO_STRAY;
-    }
-    if (!position_exists(claimed_end(theirs))) {
-        return (ours->was_alone && ours->record.state != RECORD_SUPERSEDED) || was_found_complete
-                   ? RESUME_YES
-                   : RESUME_NO_SILENT;
-    }
-    if (!theirs->was_alone) {
-        return is_later(claimed_end(theirs), claimed_end(ours)) ? RESUME_NO_NEWER : RESUME_YES;
+    if (!position_exists(member_end(other))) {
+        return own->record.state != RECORD_SUPERSEDED;
     }
     /*
      * Of two databases that were alone, one was restored or forced. A restored one has an earlier
      * timeline. After a force, only the operator knows whose commits count.
      */
-    return ours->was_alone && theirs->is_restored != ANSWER_NO &&
-                   ours->end.timeline != theirs->end.timeline &&
-                   is_later(claimed_end(ours), claimed_end(theirs))
-               ? RESUME_YES
-               : RESUME_NO_ALONE;
+    return other->is_restored && own->end.timeline != other->end.timeline &&
+           is_later(member_end(own), member_end(other));
 }

@@ -39,6 +39,8 @@ struct member {
     struct promotion record;
     struct position had; /* when the active database saw it last */
     bool is_restored;
+    bool was_alone; /* one of two, whose commits the other may lack */
+    bool is_sure;   /* one of two, which has all commits whatever the other has */
 };
 
 struct membership {
@@ -54,6 +56,7 @@ enum promote_verdict {
     PROMOTE_NO_MISSING,  /* commits may be only on the members without a member_end() */
     PROMOTE_NO_LOST,     /* all members lack acknowledged commits */
     PROMOTE_NO_RESTORED, /* this member was restored */
+    PROMOTE_NO_ALONE,    /* the other of two has commits of its own */
     PROMOTE_NO_STRAY,    /* this member is a stray */
 };
 
@@ -78,59 +81,12 @@ bool remember_standbys(struct membership *m, size_t self);
 
 /* --- two nodes --- */
 
-/* What the active database knows about its standby. */
-struct standby_facts {
-    bool is_gone;              /* it was stopped or fenced */
-    bool is_awaited;           /* it is in synchronous_standby_names */
-    bool is_streaming;         /* as the synchronous standby */
-    bool is_trusted;           /* the file `replicated` exists */
-    bool has_started;          /* the cluster reports its start */
-    bool is_overdue;           /* it has been away for long, or was suspect */
-    enum answer has_caught_up; /* it has the commits that did not wait */
-    struct position flushed;
-    struct position confirmed;
-};
+/*! \brief As may_promote(). It uses neither `had` nor what the membership remembers. */
+enum promote_verdict pair_may_promote(const struct membership *m, size_t self,
+                                      struct position forced);
 
-/* Commits wait after all verdicts but the first two. */
-enum standby_verdict {
-    STANDBY_GONE,
-    STANDBY_NONE,
-    STANDBY_UNEXAMINED, /* find out has_caught_up, which takes two checkpoints, and ask again */
-    STANDBY_CATCHING_UP,
-    STANDBY_SYNCHRONOUS, /* it may be promoted */
-    STANDBY_AWAY,        /* it may be promoted, since the fault may be on the active node */
-    STANDBY_SUSPECT,
-};
-
-/*! \brief Whether the active database may commit alone, and whether the standby may take over. */
-enum standby_verdict may_commit_alone(const struct standby_facts *f);
-
-/* What a node says about its database. */
-struct claim {
-    struct position end; /* none if it says nothing */
-    struct promotion record;
-    bool was_alone; /* the other database may lack its commits */
-    enum answer is_restored;
-};
-
-/*!
- * \brief Whether a database has all commits, so that it may be promoted without an operator
- *
- * \param[in] is_still_alone  its cluster has run ever since it committed alone
+/*! \brief Whether an operator may promote a member without --force, although the cluster may not.
  */
-enum answer is_complete(const struct claim *ours, const struct claim *theirs, bool is_still_alone);
-
-enum resume_verdict {
-    RESUME_YES,
-    RESUME_NO_SILENT,   /* the other node says nothing, or is a stray */
-    RESUME_NO_ALONE,    /* it has committed alone */
-    RESUME_NO_NEWER,    /* it has more */
-    RESUME_NO_RESTORED, /* this node was restored */
-    RESUME_NO_STRAY,    /* this node is a stray */
-};
-
-/*! \brief Whether an operator may promote a database without --force. */
-enum resume_verdict may_resume(const struct claim *ours, const struct claim *theirs,
-                               bool was_found_complete);
+bool pair_may_resume(const struct membership *m, size_t self);
 
 #endif

@@ -14,13 +14,16 @@
 static const char query[] =
     "SELECT 'standby', CASE WHEN pg_is_wal_replay_paused() "
     "OR current_setting('recovery_min_apply_delay') <> '0' THEN 'held' END, received_tli::text, "
-    "pg_last_wal_replay_lsn(), flushed_lsn "
+    "pg_last_wal_replay_lsn(), flushed_lsn, NULL::int, NULL::bool "
     "FROM (SELECT) one LEFT JOIN pg_stat_wal_receiver ON status = 'streaming' "
     "WHERE pg_is_in_recovery() "
     "UNION ALL SELECT 'primary', '', "
-    "('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint::text, NULL, NULL "
+    "('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint::text, NULL, "
+    "pg_current_wal_flush_lsn(), NULL::int, NULL::bool "
     "WHERE NOT pg_is_in_recovery() "
-    "UNION ALL (SELECT 'sender', application_name, NULL, replay_lsn, NULL FROM pg_stat_replication "
+    "UNION ALL (SELECT 'sender', application_name, NULL, replay_lsn, flush_lsn, "
+    "CASE WHEN state = 'streaming' AND flush_lsn <= sent_lsn THEN pid END, "
+    "sync_state IN ('sync', 'quorum') FROM pg_stat_replication "
     "WHERE state IN ('catchup', 'streaming') AND replay_lsn <= sent_lsn "
     "AND usename = '" REPLICATION_ROLE "' ORDER BY backend_start)";
 
@@ -29,7 +32,10 @@ static const char plain_query[] =
     "SELECT CASE WHEN pg_is_in_recovery() THEN 'standby' ELSE 'primary' END, '', '', "
     "pg_last_wal_replay_lsn()";
 
-enum column { KIND, NAME, TIMELINE, REPLAYED, RECEIVED };
+enum column { KIND, NAME, TIMELINE, REPLAYED, RECEIVED, LINK, IS_AWAITED };
+
+/* Linux has no higher pid. */
+constexpr int PID_BITS = 22;
 
 static uint32_t
 timeline_of(const struct rows *rows, size_t row)
@@ -67,6 +73,21 @@ take_standbys(const struct server *s, const struct rows *rows, struct position c
     }
 }
 
+/* Of two connections with one name, the later one counts. */
+static void
+take_link(const struct rows *rows, size_t row, const char *const names[], size_t n_names,
+          struct server_view *ret)
+{
+    for (size_t i = 0; i < n_names; i++) {
+        if (strcasecmp(rows_get(rows, row, NAME), names[i]) == 0) {
+            ret->links[i] =
+                (struct sender){.flushed_lsn = lsn_of(rows, row, RECEIVED),
+                                .is_awaited = rows_get(rows, row, IS_AWAITED)[0] == 't'};
+            (void)!parse_number(rows_get(rows, row, LINK), &ret->links[i].id);
+        }
+    }
+}
+
 static void
 take_rows(const struct server *s, const struct rows *rows, const char *const names[],
           size_t n_names, struct server_view *ret)
@@ -84,7 +105,10 @@ take_rows(const struct server *s, const struct rows *rows, const char *const nam
             ret->received = at;
         } else if (strcmp(rows_get(rows, row, KIND), "primary") == 0) {
             ret->role = SERVER_PRIMARY;
-            take_standbys(s, rows, at, names, n_names, ret);
+            ret->flushed_lsn = at.lsn;
+            take_standbys(s, rows, (struct position){.timeline = at.timeline}, names, n_names, ret);
+        } else {
+            take_link(rows, row, names, n_names, ret);
         }
     }
 }
@@ -99,6 +123,7 @@ look_at_processes(const struct server *s, struct look *ret, struct err *e)
 
     if (processes_first(&all, PROCESS_POSTMASTER) == nullptr) {
         ret->view.role = all.n == 0 ? SERVER_DOWN : SERVER_ORPHANED;
+        ret->view.run = RUN_NONE;
     } else if (startup != nullptr) {
         /* An open standby has this process too. */
         ret->is_recovering = ret->refusal.code == 0 || ret->view.role == SERVER_PRIMARY;
@@ -114,10 +139,14 @@ int
 server_look(const struct server *s, const char *const names[], size_t n_names, struct look *ret,
             struct err *e)
 {
-    const enum postmaster_state state = postmaster_find(s).state;
+    const struct postmaster postmaster = postmaster_find(s);
+    const enum postmaster_state state = postmaster.state;
     OCF_ROWS struct rows *rows = nullptr;
 
     *ret = (struct look){.view.role = data_is_for_standby(s) ? SERVER_STANDBY : SERVER_PRIMARY};
+    if (postmaster.started_s != 0) {
+        ret->view.run = (postmaster.started_s << PID_BITS) + (uint64_t)postmaster.pid;
+    }
     if (state == POSTMASTER_STOPPING) {
         return err_set(e, ERR_SERVICE, "PostgreSQL is shutting down");
     }

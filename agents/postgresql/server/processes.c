@@ -13,7 +13,7 @@
 constexpr int PROC_FILE_MAX = 1024;
 
 /* The lines of postmaster.pid. Source: src/include/utils/pidfile.h */
-enum { PID_LINE = 0, SOCKET_LINE = 4, STATUS_LINE = 7, PID_FILE_LINES = 8 };
+enum { PID_LINE = 0, TIME_LINE = 2, SOCKET_LINE = 4, STATUS_LINE = 7, PID_FILE_LINES = 8 };
 
 /* A process that only polls needs less than this much time of the processor, in clock ticks. */
 constexpr int WORK_TICKS = 50;
@@ -95,6 +95,7 @@ postmaster_find(const struct server *s)
     if (p.pid == 0 || !is_of_server(s, real_data(s, (char[PATH_MAX]){}), p.pid)) {
         return (struct postmaster){};
     }
+    (void)!parse_number(line[TIME_LINE], &p.started_s);
     if (text_begins_with(line[STATUS_LINE], "ready")) {
         p.state = POSTMASTER_READY;
     } else if (text_begins_with(line[STATUS_LINE], "stopping")) {

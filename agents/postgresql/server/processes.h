@@ -22,6 +22,7 @@ enum postmaster_state {
 
 struct postmaster {
     pid_t pid;
+    uint64_t started_s;
     enum postmaster_state state;
     char sockets[DIRECTORY_MAX]; /* where its first socket really is */
 };

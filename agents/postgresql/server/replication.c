@@ -21,6 +21,7 @@
 #define LABEL            "# source: "
 #define INCLUDED         "ocf_aws.includes_source"
 #define DETACHED         INCLUDED " = on\nprimary_conninfo = ''\n"
+#define ALONE            DETACHED "synchronous_standby_names = ''\n"
 
 /* pg_rewind skips a name like this one. */
 #define SPARE_DIRECTORY "pg_wal/pgsql_tmp_spare"
@@ -231,6 +232,21 @@ replica_detach(const struct replica *r, struct err *e)
         }
     }
     return 0;
+}
+
+int
+replica_let_commit_alone(const struct replica *r, bool is_alone, struct err *e)
+{
+    return set_source(r->server, is_alone ? ALONE : DETACHED, e);
+}
+
+bool
+replica_commits_alone(const struct replica *r)
+{
+    OCF_BUF struct buf text = BUF_INIT(SMALL_FILE_MAX);
+
+    return file_read(r->server, SOURCE_FILE(r->server), &text, nullptr) == 0 &&
+           strcmp(buf_str(&text), ALONE) == 0;
 }
 
 /* --- start and promotion --- */

@@ -19,6 +19,7 @@ struct replica {
     const struct server *server;
     const char *name;
     const char *directory; /* of the files that belong to this node, and that no copy brings */
+    const char *state_directory; /* of those that only two nodes and two regions have */
 };
 
 /*! \brief Append a connection string for the role of replication. */
@@ -48,6 +49,11 @@ void replica_source(const struct replica *r, struct buf *ret);
 
 /*! \brief End the standby's connection, and keep it from making another. */
 int replica_detach(const struct replica *r, struct err *e) OCF_MUST_CHECK;
+
+/*! \brief Let a detached server commit without a standby, or end that. It outlasts no reboot. */
+int replica_let_commit_alone(const struct replica *r, bool is_alone, struct err *e) OCF_MUST_CHECK;
+
+bool replica_commits_alone(const struct replica *r);
 
 /*! \brief Start a detached standby, and give a short recovery the time to end. */
 int replica_start(const struct replica *r, struct err *e) OCF_MUST_CHECK;

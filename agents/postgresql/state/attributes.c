@@ -2,6 +2,7 @@
 #include "state/attributes.h"
 
 #include "base/config_file.h"
+#include "base/parse.h"
 #include "base/text.h"
 #include "cluster/cib.h"
 #include "cluster/node_attribute.h"
@@ -19,6 +20,7 @@
 #define WROTE_MEMORY  "wrote-memory"
 #define WROTE_SCORE   "wrote-score"
 #define WROTE_WAITING "wrote-waiting"
+#define WROTE_LINK    "wrote-for-link"
 #define DAEMON        "wrote-to"
 
 constexpr int CONFIRM_MS = 10000;
@@ -151,29 +153,56 @@ attributes_report(struct node *n, const struct report *r)
     return 0;
 }
 
-bool
-attributes_is_announced(struct node *n)
+static struct report
+last_report(struct node *n)
 {
     OCF_BUF struct buf last = BUF_INIT(NODE_DATA_MAX);
     struct world *w = world_of(n);
-    struct report r;
+    struct report r = {};
 
-    return ocf_entry_get(w->ctx, WROTE_STATE, &last) &&
-           report_parse(buf_str(&last), &w->memory, &r) && r.is_active;
+    if (ocf_entry_get(w->ctx, WROTE_STATE, &last)) {
+        (void)!report_parse(buf_str(&last), &w->memory, &r);
+    }
+    return r;
+}
+
+void
+attributes_look(struct node *n, struct notes *ret)
+{
+    OCF_BUF struct buf score = BUF_INIT(NODE_ATTRIBUTE_MAX);
+    OCF_BUF struct buf link = BUF_INIT(NODE_ATTRIBUTE_MAX);
+    const struct ocf_ctx *ctx = world_of(n)->ctx;
+    const struct report r = last_report(n);
+
+    ret->is_announced = r.is_active;
+    ret->reported_run = r.run;
+    ret->is_offered = ocf_entry_get(ctx, WROTE_SCORE, &score) && cib_score(buf_str(&score)) > 0;
+    if (ocf_entry_get(ctx, WROTE_LINK, &link)) {
+        (void)!parse_number(buf_str(&link), &ret->link);
+    }
+}
+
+void
+attributes_note_link(struct node *n, uint64_t link)
+{
+    note_written(n, WROTE_LINK, NUMBER(link));
 }
 
 /* --- the memory --- */
 
 static void
-take_memory(void *arg, const char *, const char *value)
+take_memory(void *arg, const char *node, const char *value)
 {
     struct reading *r = arg;
+    const bool has_own_copy = r->memory->has_own_copy ||
+                              (member_named(r->node, node) == r->node->self && value[0] != '\0');
     struct memory m;
 
     if (memory_parse(r->node, value, &world_of(r->node)->memory, &m) &&
         m.serial > r->memory->serial) {
         *r->memory = m;
     }
+    r->memory->has_own_copy = has_own_copy;
     r->n_awaited += strcmp(value, r->awaited) == 0;
 }
 
@@ -189,7 +218,7 @@ read_memory(struct reading *r)
 static bool
 recall_own(struct node *n, struct buf *ret)
 {
-    return attributes_is_announced(n) && ocf_entry_get(world_of(n)->ctx, WROTE_MEMORY, ret);
+    return last_report(n).is_active && ocf_entry_get(world_of(n)->ctx, WROTE_MEMORY, ret);
 }
 
 int
@@ -286,6 +315,7 @@ attributes_forget_written(struct node *n)
     ocf_entry_drop(world_of(n)->ctx, WROTE_STATE);
     ocf_entry_drop(world_of(n)->ctx, WROTE_MEMORY);
     ocf_entry_drop(world_of(n)->ctx, WROTE_WAITING);
+    ocf_entry_drop(world_of(n)->ctx, WROTE_LINK);
 }
 
 static bool

@@ -16,6 +16,7 @@ int attributes_remember(struct node *n, const struct memory *m, bool is_awaited)
 int attributes_set_score(struct node *n, size_t member, enum score score);
 int attributes_explain(struct node *n, const char *why);
 bool attributes_is_offered(struct node *n);
+void attributes_note_link(struct node *n, uint64_t link);
 void attributes_forget_written(struct node *n);
 
 /*! \brief Forget the notes if pacemaker-attrd was restarted, which erases this node's attributes.
@@ -25,7 +26,7 @@ void attributes_watch_daemon(struct node *n);
 /*! \brief Another node may change the score of one that takes part in a comparison. */
 void attributes_forget_score(struct node *n);
 
-/*! \brief Whether this node has last reported that it is active. */
-bool attributes_is_announced(struct node *n);
+/*! \brief Fill the members of the notes that tell what this node has written. */
+void attributes_look(struct node *n, struct notes *ret);
 
 #endif

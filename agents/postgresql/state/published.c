@@ -38,6 +38,14 @@ add_member(struct buf *b, const char *name, const struct node *n, size_t member)
     }
 }
 
+static void
+add_run(struct buf *b, const char *name, uint64_t run)
+{
+    if (run != RUN_UNKNOWN) {
+        buf_addf(b, " %s=%" PRIu64, name, run);
+    }
+}
+
 /* Cuts the next word from a text. Returns its name, or nullptr at the end. */
 static const char *
 next_word(char **rest, const char **ret_value)
@@ -53,7 +61,9 @@ void
 report_format(const struct report *r, struct buf *ret)
 {
     BUF_CAT(ret, VERSION, r->is_active ? " active=1" : "", r->is_ready ? " ready=1" : "",
-            r->member.is_restored ? " restored=1" : "");
+            r->member.is_restored ? " restored=1" : "", r->member.was_alone ? " alone=1" : "",
+            r->member.is_sure ? " sure=1" : "");
+    add_run(ret, "run", r->run);
     add_position(ret, "", "end", r->member.end);
     buf_adds(ret, " record=");
     promotion_format(ret, &r->member.record);
@@ -72,7 +82,11 @@ report_parse(const char *text, struct wal_memory **memory, struct report *ret)
         r.is_active = r.is_active || strcmp(name, "active") == 0;
         r.is_ready = r.is_ready || strcmp(name, "ready") == 0;
         r.member.is_restored = r.member.is_restored || strcmp(name, "restored") == 0;
-        if (strcmp(name, "end") == 0) {
+        r.member.was_alone = r.member.was_alone || strcmp(name, "alone") == 0;
+        r.member.is_sure = r.member.is_sure || strcmp(name, "sure") == 0;
+        if (strcmp(name, "run") == 0) {
+            is_valid = parse_number(value, &r.run);
+        } else if (strcmp(name, "end") == 0) {
             is_valid = position_parse(value, memory, &r.member.end);
         } else if (strcmp(name, "record") == 0) {
             is_valid = promotion_parse(value, memory, &r.member.record);
@@ -90,6 +104,7 @@ memory_format(const struct node *n, const struct memory *m, struct buf *ret)
     add_member(ret, "unfollowed", n, m->unfollowed);
     add_member(ret, "forced", n, m->forced);
     add_position(ret, "", "forced-end", m->forced_end);
+    add_run(ret, "vouched", m->vouched_run);
     for (size_t i = 0; i < n->n; i++) {
         add_position(ret, HAD, n->names[i], m->had[i]);
     }
@@ -112,6 +127,8 @@ memory_parse(const struct node *n, const char *text, struct wal_memory **memory,
             is_valid = position_parse(value, memory, &ret->had[member]);
         } else if (strcmp(name, "serial") == 0) {
             is_valid = parse_number(value, &ret->serial);
+        } else if (strcmp(name, "vouched") == 0) {
+            is_valid = parse_number(value, &ret->vouched_run);
         } else if (strcmp(name, "latest") == 0) {
             is_valid = position_parse(value, memory, &ret->latest);
         } else if (strcmp(name, "unfollowed") == 0) {

@@ -6,6 +6,7 @@
 #include "server/rewind.h"
 #include "server/volumes.h"
 #include "state/attributes.h"
+#include "state/commits.h"
 #include "state/published.h"
 #include "state/repair.h"
 
@@ -178,7 +179,6 @@ read_notes(struct node *n)
     OCF_BUF struct buf label = BUF_INIT(LINE_LEN);
     OCF_FREE char *resting = ocf_key(w->ctx, RESTING);
     struct notes notes = {.is_resting = state_has(&w->ctx->cache, resting, nullptr) > 0,
-                          .is_announced = attributes_is_announced(n),
                           .source = NO_MEMBER};
     uint64_t timeline = 0;
 
@@ -190,6 +190,8 @@ read_notes(struct node *n)
         notes.source = member_named(n, source);
         notes.source_timeline = (uint32_t)timeline;
     }
+    attributes_look(n, &notes);
+    commits_look(n, &notes);
     repair_look(n, &notes);
     return notes;
 }
@@ -382,6 +384,15 @@ const struct effects real_effects = {
     .save_wal = save_wal,
     .save_data = save_data,
     .rewind = rewind_data,
+    .read_claim = commits_read_claim,
+    .store_claim = commits_store_claim,
+    .is_down = commits_is_down,
+    .let_commit_alone = commits_let_alone,
+    .enforce_waiting = commits_enforce_waiting,
+    .await_receipt = commits_await_receipt,
+    .begin_vouching = commits_begin_vouching,
+    .end_vouching = commits_end_vouching,
+    .note_link = attributes_note_link,
     .note_resting = note_resting,
     .report = attributes_report,
     .remember = attributes_remember,

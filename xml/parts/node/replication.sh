@@ -30,7 +30,7 @@ require_former_settings() {
     done
 }
 
-[ -z "$has_own_agent" ] || need /usr/lib/ocf/resource.d/aws/postgresql ocf-aws-postgresql
+need /usr/lib/ocf/resource.d/aws/postgresql ocf-aws-postgresql
 ! is_removed_database || require_former_settings
 new_settings=$(cat postgresql.conf)
 if [ -e "$pg_settings" ]; then
@@ -66,7 +66,3 @@ plan_file "$pg_settings" 644 "$new_settings" "the settings of the replication"
 plan_lines_of "$lines" /usr/libexec/ocf-aws/postgresql prepare
 # An interrupted import still needs this record.
 ! grep -qsxF "data=$pg_data" "$left_identity" || plan_deletion "$left_identity"
-# After a removal the databases are as after a stop of the whole cluster. The agent of three nodes examines them itself.
-if [ -z "$has_own_agent" ] && has_data && ! is_configured && [ ! -e "$pg_settings" ]; then
-    change "~ database in $pg_data: examined as at a start of the cluster" /usr/libexec/ocf-aws/postgresql rejoin
-fi
