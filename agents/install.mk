@@ -50,7 +50,7 @@ install: all man
 	    mv -f $(AGENT_DIR)/.$$a.new $(AGENT_DIR)/$$a || exit; done
 	for a in $(FENCE_AGENTS); do install -m 755 $(B)/fence/$$a $(FENCE_DIR)/.$$a.new && \
 	    mv -f $(FENCE_DIR)/.$$a.new $(FENCE_DIR)/$$a || exit; done
-	$(call install_renamed,$(DECIDE) $(ACCEPTS) $(LIBEXEC),$(PROGRAM_DIR))
+	$(call install_renamed,$(DECIDE) $(DATABASE) $(ACCEPTS) $(LIBEXEC),$(PROGRAM_DIR))
 	$(call install_renamed,$(WRAPPERS),$(WRAPPER_DIR))
 	$(call install_renamed,$(B)/scenarios/*,$(DESTDIR)$(DATADIR)/ocf-aws/scenarios)
 	install -m 755 $(B)/bin/$(COMMAND) $(DESTDIR)$(BINDIR)/.$(COMMAND).new

@@ -2,7 +2,7 @@
 # Joins the shell programs from their parts, and writes the ready configurations.
 
 # They run in /usr/libexec/ocf-aws, the path by which configurations name them.
-LIBEXEC   := $(addprefix $(B)/libexec/,postgresql postgresql-psql postgresql-alert watchdog mirror \
+LIBEXEC   := $(addprefix $(B)/libexec/,postgresql-psql postgresql-alert watchdog mirror \
              drbd-fence-peer drbd-try-handler postgresql-rejoin.conf ocf-shellfuncs)
 LIBEXEC   += $(addprefix $(B)/libexec/,postgresql-closed postgresql-reserve.conf drbd-secret import)
 # The agents of the provider ocf-aws, which wrap other agents and programs.
@@ -14,19 +14,7 @@ all: $(LIBEXEC) $(WRAPPERS) $(READY) $(B)/scenarios.made
 
 HOOKS             := agents/postgresql/hooks
 postgresql_parts   = $(foreach p,$1,$(wildcard agents/postgresql/$p.sh agents/drbd/$p.sh))
-POSTGRESQL_BASICS := state say base common dialogue access commands/set-up facts/positions commands/rejoin facts/cluster \
-                     facts/attributes facts/claims volumes facts/restore facts/promotions \
-                     commands/save-wal hooks/guard commands/copy commands/resume
 
-POSTGRESQL_SET_UP := commands/replace commands/import commands/prepare commands/migrate commands/convert \
-                     commands/secure commands/repair-role commands/plan commands/standby commands/confine \
-                     commands/repair
-
-POSTGRESQL_REGIONS := facts/regions facts/heartbeat facts/databases facts/clients facts/instances hooks/serve \
-                      hooks/watch hooks/passive commands/take-over commands/release commands/discard
-
-$(B)/libexec/postgresql: $(call postgresql_parts,head $(POSTGRESQL_BASICS) $(POSTGRESQL_SET_UP) \
-                         $(POSTGRESQL_REGIONS) main)
 $(B)/libexec/postgresql-psql: $(B)/joined/postgresql-psql
 $(B)/libexec/postgresql-alert: $(B)/joined/postgresql-alert
 $(B)/libexec/postgresql-rejoin.conf: $(HOOKS)/postgresql-rejoin.conf

@@ -44,12 +44,15 @@ LIB_OBJ  := $(patsubst %.c,$(B)/obj/%.o,$(filter common/%,$(SOURCES))) $(B)/vers
 PROGRAMS := $(AGENTS:%=$(B)/agents/%) $(FENCE_AGENTS:%=$(B)/fence/%) $(B)/bin/$(COMMAND)
 # The decisions about a replicated disk, which the program mirror asks.
 DECIDE   := $(B)/libexec/decide
+# The commands for a replicated PostgreSQL database.
+DATABASE := $(B)/libexec/postgresql
 # The check that the agent of nginx runs.
 ACCEPTS  := $(B)/libexec/nginx-accepts
 # The checker of xml/parts, which only the build runs.
 CHECKER  := $(B)/check-parts
 CHECKER_SOURCES := $(wildcard agents/$(COMMAND)/setup/checker*.c)
-sources_of = $(filter-out $(CHECKER_SOURCES),$(filter agents/$1/%,$(SOURCES)))
+DATABASE_SOURCES := $(wildcard agents/postgresql/commands/*.c)
+sources_of = $(filter-out $(CHECKER_SOURCES) $(DATABASE_SOURCES),$(filter agents/$1/%,$(SOURCES)))
 
 # Tests lie in tests/ beside what they test. Programs are test_*, tool_* and fuzz_*; what else is
 # there belongs to all programs of the folder, and what is in common/tests to those of all folders.
@@ -62,7 +65,7 @@ TOOLS        := $(call programs_of,tool_%)
 TEST_LIB     := $(B)/libtests.a
 TEST_OBJ     := $(patsubst %.c,$(B)/obj/%.o,$(wildcard common/tests/*.c))
 
-all: $(PROGRAMS) $(DECIDE) $(ACCEPTS)
+all: $(PROGRAMS) $(DECIDE) $(DATABASE) $(ACCEPTS)
 
 $(B)/pkg-config: Makefile common/compile.mk
 	$(if $(call knows_c23,$(CC)),,$(error the compiler "$(CC)" does not know C23; install GCC 14, clang 19 \
@@ -139,7 +142,7 @@ $(LIB) $(TEST_LIB):
 objects_of = $(patsubst %.c,$(B)/obj/%.o,$1)
 
 # Renamed into place: a cluster may be running the old one.
-$(PROGRAMS) $(DECIDE) $(ACCEPTS) $(CHECKER): $(LIB)
+$(PROGRAMS) $(DECIDE) $(DATABASE) $(ACCEPTS) $(CHECKER): $(LIB)
 	@mkdir -p $(@D)
 	$(QUIET) LD $@
 	$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@.new $(filter %.o,$^) $(LIB) $(PKG_LIBS)
@@ -147,8 +150,9 @@ $(PROGRAMS) $(DECIDE) $(ACCEPTS) $(CHECKER): $(LIB)
 
 $(foreach p,$(PROGRAMS),$(eval $p: $(call objects_of,$(call sources_of,$(notdir $p)))))
 $(DECIDE): $(call objects_of,$(call sources_of,drbd))
+$(DATABASE): $(call objects_of,$(DATABASE_SOURCES) $(filter-out %/postgresql.c,$(call sources_of,postgresql)))
 $(ACCEPTS): $(call objects_of,$(call sources_of,nginx))
-$(CHECKER): $(call objects_of,$(CHECKER_SOURCES) $(addprefix agents/$(COMMAND)/,setup/kinds.c cli/pool.c))
+$(CHECKER): $(call objects_of,$(CHECKER_SOURCES) agents/$(COMMAND)/setup/kinds.c)
 
 # The source of a test program, the helpers beside it, and the agent that it tests without its main().
 linked_with = $1 $(foreach s,$(filter $(dir $1)%,$(TEST_SOURCES)),$(if \

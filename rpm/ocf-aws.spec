@@ -127,11 +127,13 @@ fi
 %dir %{_datadir}/bash-completion/completions
 %{_datadir}/bash-completion/completions/ocf-aws
 %exclude %{_prefix}/lib/ocf/resource.d/aws/postgresql
+%exclude %{_prefix}/libexec/%{name}/postgresql
 %exclude %{_mandir}/man7/ocf_aws_postgresql.7*
 %exclude %{_mandir}/ja/man7/ocf_aws_postgresql.7*
 
 %files postgresql
 %{_prefix}/lib/ocf/resource.d/aws/postgresql
+%{_prefix}/libexec/%{name}/postgresql
 %{_mandir}/man7/ocf_aws_postgresql.7*
 %lang(ja) %{_mandir}/ja/man7/ocf_aws_postgresql.7*
 

@@ -28,6 +28,8 @@ BANNED = {
 # Only one file may parse numbers, so that errors are handled everywhere.
 PARSERS = ("strtol", "strtoul", "strtoll", "strtoull", "strtoimax", "strtoumax", "strtod")
 PARSERS_FILE = "parse.c"
+# An action of an agent must report its result. A command for the database ends at its first failure.
+ENDERS = ("main", "talk_end")
 OPENERS = ("open", "openat", "socket", "signalfd", "eventfd", "timerfd_create", "inotify_init1")
 # It passes on the status of the previous command. Dash and Bash differ on which one that is.
 BARE_RETURN = re.compile(r"(^|[;&|{)])\s*return\s*($|;|]]>)")
@@ -42,7 +44,7 @@ def _problem(call: Call, file_name: str) -> str | None:
         return f"only {PARSERS_FILE} may parse numbers"
     if call.name == "skip" and file_name != "harness.h":
         return "give the reason with skip_because()"
-    if call.name == "exit" and call.function != "main":
+    if call.name == "exit" and call.function not in ENDERS:
         return "only main() may end the program"
     if call.name in OPENERS and "CLOEXEC" not in call.arguments:
         return "add CLOEXEC"

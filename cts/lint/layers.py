@@ -42,6 +42,7 @@ ROOMS: dict[PurePosixPath, dict[str, tuple[str, ...]]] = {
         "actions": ("rules",),
         "server": ("rules",),
         "state": ("actions", "server"),
+        "commands": ("state",),
     },
 }
 
@@ -89,7 +90,9 @@ def _may_include(folder: PurePosixPath) -> set[str] | None:
     if folder in ROOMS:
         return {"", *LAYERS, *ROOMS[folder]}
     if rooms := ROOMS.get(folder.parent):
-        return {*LAYERS, *_below(rooms, folder.name)} if folder.name in rooms else None
+        # A folder with a main() of its own also uses the files of its agent.
+        above = {""} if folder.name == "commands" else set()
+        return {*LAYERS, *above, *_below(rooms, folder.name)} if folder.name in rooms else None
     return {"", *LAYERS} if folder.parts[0] == "agents" and len(folder.parts) > 1 else None
 
 

@@ -41,7 +41,7 @@ lint-analyzer:
 
 # The parts of a program are checked when they are joined.
 lint-shell: $(B)/libexec/mirror $(B)/provider/drbd $(B)/libexec/postgresql-closed
-lint-shell: $(B)/libexec/postgresql $(B)/libexec/ocf-shellfuncs $(B)/scenarios.made
+lint-shell: $(B)/libexec/ocf-shellfuncs $(B)/scenarios.made
 	git ls-files -z ':!*.md' ':!*.py' ':!agents/drbd/mirror' ':!agents/drbd/drbd' \
 	    ':!agents/postgresql/*.sh' ':!$(HOOKS)/postgresql-*' | \
 	    xargs -0 grep -lIE '^#! ?/bin/(ba|da)?sh' -- | \

@@ -5,8 +5,8 @@
  */
 #include "aws/client.h"
 #include "aws/ec2_instances.h"
+#include "base/pool.h"
 #include "cli/commands.h"
-#include "cli/pool.h"
 #include "cluster/resources.h"
 
 /* An operator is waiting to take over, and the API of a lost region is often silent. */

@@ -2,8 +2,8 @@
 #ifndef OCF_AWS_OPERATION_H
 #define OCF_AWS_OPERATION_H
 
+#include "base/pool.h"
 #include "cli/command.h"
-#include "cli/pool.h"
 #include "cluster/lease.h"
 #include "cluster/node_attribute.h"
 #include "verdict/overview.h"

@@ -2,8 +2,8 @@
 /* Ask a service again and again, as a client would. */
 #include "operate/stopwatch.h"
 
+#include "base/pool.h"
 #include "check/service_checks.h"
-#include "cli/pool.h"
 
 #include <sys/eventfd.h>
 #include <sys/param.h>

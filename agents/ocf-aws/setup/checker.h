@@ -2,7 +2,7 @@
 #ifndef OCF_AWS_CHECKER_H
 #define OCF_AWS_CHECKER_H
 
-#include "cli/pool.h"
+#include "base/pool.h"
 #include "cluster/cib.h"
 
 /* check-parts, which the build runs. It is not installed. `setup` relies on what it checks. */

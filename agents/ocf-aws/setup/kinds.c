@@ -8,8 +8,8 @@
 #include "aws/sns.h"
 #include "base/address.h"
 #include "base/parse.h"
+#include "base/pool.h"
 #include "base/text.h"
-#include "cli/pool.h"
 
 #include <regex.h>
 #include <strings.h>

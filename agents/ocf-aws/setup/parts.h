@@ -2,7 +2,7 @@
 #ifndef OCF_AWS_PARTS_H
 #define OCF_AWS_PARTS_H
 
-#include "cli/pool.h"
+#include "base/pool.h"
 #include "cli/terminal.h"
 #include "cluster/cib.h"
 

@@ -2,7 +2,7 @@
 /* Collect the changes of the CIB in a document that Pacemaker merges by names and ids. */
 #include "upgrade/patch.h"
 
-#include "cli/pool.h"
+#include "base/pool.h"
 #include "cluster/cib.h"
 #include "verdict/outdated.h"
 

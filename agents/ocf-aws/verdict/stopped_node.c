@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "verdict/stopped_node.h"
 
+#include "base/pool.h"
 #include "base/program.h"
-#include "cli/pool.h"
 
 #include <sys/utsname.h>
 

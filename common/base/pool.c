@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-#include "cli/pool.h"
+#include "base/pool.h"
 
 #include "base/array.h"
 #include "base/memory.h"

@@ -4,7 +4,7 @@
 
 #include "base/xml.h"
 
-/* Texts and lists that last until pool_done(). `setup` makes many small ones, and runs briefly. */
+/* Texts and lists that last until pool_done(). They are for commands that run briefly. */
 
 constexpr int POOL_TEXT_MAX = 4 * 1024 * 1024;
 

@@ -1,0 +1,118 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Prepares and repairs a replicated PostgreSQL database on a node. ocf-aws and the scripts of its
+ * set-up run this program; docs/operate/postgresql.md explains the commands.
+ */
+#include "commands/cluster.h"
+
+#include <stdio.h>
+
+/* What a command needs before it runs. */
+enum {
+    SETTINGS = 1 << 0,
+    PASSWORD = 1 << 1,
+    CONVERTED = 1 << 2, /* the resource db does not have the agent of an earlier version */
+    REGIONS = 1 << 3,
+    MEMBER = 1 << 4, /* the node is not passive */
+    FORCE = 1 << 5,  /* its only argument is --force */
+};
+
+static const struct command {
+    const char *name;
+    int least; /* arguments */
+    int most;
+    unsigned needs;
+    void (*run)(struct host *h, const char *const arguments[]); /* they end with nullptr */
+} commands[] = {
+    /* The set-up. */
+
+    /* Repairs. */
+
+    /* Upgrades. */
+
+    /* Two regions. */
+
+    {},
+};
+
+static const char usage[] =
+    "usage: /usr/libexec/ocf-aws/postgresql COMMAND\n"
+    "\n"
+    "  prepare                  on each node: create, import or copy the database\n"
+    "  hand-over                then on the first node: stop the database, for the cluster to "
+    "start\n"
+    "  rejoin                   repair the database of this node, if the agent cannot\n"
+    "  discard                  give up the data of this node, and copy the active database\n"
+    "  standby ADDRESS          copy the active database into the empty data directory\n"
+    "  resume [--force]         promote this database if none is; --force gives up commits that it "
+    "lacks\n"
+    "  migrate                  on each of two nodes: replace the scripts in /srv by the installed "
+    "programs\n"
+    "  secure                   on each node: admit only nodes for replication, and protect the "
+    "socket\n"
+    "  repair-role              on the active node: restore the password and the rights of "
+    "replicator\n"
+    "  reserve-socket PORT      link the socket in /tmp to /run/postgresql; needs no settings\n"
+    "  copy-data SOURCE TARGET  copy a stopped database with its configuration; needs no settings\n"
+    "\n"
+    "With a cluster in each of two regions:\n"
+    "\n"
+    "  release [--force]        stop the database here, for the other region to take over\n"
+    "  take-over [--force]      make this region the active one; --force gives up commits that it "
+    "lacks\n"
+    "\n"
+    "The settings are in " SETTINGS_FILE ". For everyday work, see: ocf-aws --help\n";
+
+static void
+provide(struct host *h, const struct command *c)
+{
+    if ((c->needs & SETTINGS) != 0) {
+        host_read_settings(h, SETTINGS_FILE);
+    }
+    if ((c->needs & CONVERTED) != 0) {
+        cluster_require_converted(h);
+    }
+    if ((c->needs & PASSWORD) != 0) {
+        host_read_password(h, PASSWORD_FILE);
+    }
+    if ((c->needs & REGIONS) != 0 && !host_has_regions(h)) {
+        FAIL("%s is for two regions, but " SETTINGS_FILE " has no remote=.",
+             "%s は 2 リージョン構成用ですが、" SETTINGS_FILE " に remote= がありません。",
+             c->name);
+    }
+    if ((c->needs & MEMBER) != 0 && host_is_passive(h)) {
+        REFUSE("This node is passive: use take-over or discard. See: ocf-aws status",
+               "このノードは待機側のリージョンにあります。take-over か discard "
+               "を使ってください。ocf-aws status を確認してください");
+    }
+}
+
+int
+main(int argc, char **argv)
+{
+    static struct host h;
+    const char *name = argc > 1 ? argv[1] : "";
+    const struct command *c = commands;
+
+    if (argc == 2 && (strcmp(name, "--help") == 0 || strcmp(name, "help") == 0)) {
+        return fputs(usage, stdout) < 0;
+    }
+    while (c->name != nullptr && strcmp(c->name, name) != 0) {
+        c++;
+    }
+    if (c->name == nullptr || argc - 2 < c->least || argc - 2 > c->most) {
+        (void)fputs(usage, stderr);
+        return 2;
+    }
+    if ((c->needs & FORCE) != 0 && argc > 2 && strcmp(argv[2], "--force") != 0) {
+        FAIL("%s does not know \"%s\"; allowed is --force",
+             "%s に \"%s\" は指定できません。指定できるのは --force です", name, argv[2]);
+    }
+    if (geteuid() != 0) {
+        FAIL("Run %s as root.", "%s は root で実行してください。", argv[0]);
+    }
+    host_open(&h, talk_open());
+    provide(&h, c);
+    c->run(&h, (const char *const *)argv + 2);
+    return fflush(stdout) != 0;
+}

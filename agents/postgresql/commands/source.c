@@ -1,0 +1,47 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#include "commands/source.h"
+
+#include "commands/cluster.h"
+
+static int
+examine(struct host *h, size_t member)
+{
+    struct world *w = &h->world;
+    /* This node may have no data, and only the end and the record of the other one matter. */
+    const struct control none = {.segment_size = 16 << 20};
+    struct source_view view;
+
+    TRY(replica_ask(h->replica, w->addresses[member], &none, (struct position){}, &w->memory, &view,
+                    &h->e));
+    const struct promotion record = review_record(&(struct record_facts){
+        .self = h->node.names[member], .end = view.end, .has_written = true, .own = &view.record});
+
+    /* In maintenance mode a stray's own node does not notice. The word of the cluster counts more.
+     */
+    if (!is_stray(&record) ||
+        (cluster_runs(h) && cluster_has_promoted_on(h, h->node.names[member]))) {
+        return 0;
+    }
+    return err_set(&h->e, ERR_CONFLICT, "%s: it was promoted outside the cluster",
+                   w->addresses[member]);
+}
+
+size_t
+source_find(struct host *h)
+{
+    const char *reasons = "";
+
+    for (size_t i = 0; i < h->node.n; i++) {
+        if (i == h->node.self) {
+            continue;
+        }
+        if (examine(h, i) == 0) {
+            return i;
+        }
+        /* A signal must not look like the silence of all nodes. */
+        host_pause(h, 1);
+        reasons = pool_format("%s%s%s", reasons, reasons[0] == '\0' ? "" : "; ", h->e.text);
+    }
+    (void)err_set(&h->e, ERR_NOT_FOUND, "%s", reasons);
+    return NO_MEMBER;
+}
