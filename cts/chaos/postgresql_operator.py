@@ -10,7 +10,7 @@ import time
 import xml.etree.ElementTree as ET
 from collections.abc import Callable
 
-from harness.replicated_postgresql import RESOURCE, SCRIPT, healthy_active_node, promoted
+from harness.replicated_postgresql import RESOURCE, healthy_active_node, promoted
 from lab import cluster
 from lab.handle import Lab
 from lab.state import LabError
@@ -22,18 +22,6 @@ RECOVERY_S = 300
 _PATIENCE_S = 20
 _ADVICE_TO_COPY = "ocf-aws discard"
 _STREAMING = "SELECT application_name FROM pg_stat_replication WHERE state = 'streaming'"
-
-
-def make_standby(lab: Lab, node: str) -> str:
-    """Repair the database of a node; returns what the script says. On the active one of two nodes,
-    this is the planned move.
-    """
-    try:
-        lab.exec(node, "pcs", "node", "standby", node, "--wait=100")
-        return str(lab.exec(node, SCRIPT, "rejoin").stdout)
-    finally:
-        lab.exec(node, "pcs", "node", "unstandby", node)
-        lab.exec(node, "pcs", "resource", "cleanup", RESOURCE)
 
 
 class Operator:
@@ -74,7 +62,7 @@ class Operator:
         active = promoted(seen[1]) if seen else None
         for node in self._nodes:
             if self._lacks_cluster(node):
-                self._start_cluster(node, active)
+                self._start_cluster(node)
         if seen is None or self._end_planned_work(*seen) or not is_idle(lab, *seen):
             return False
         status = seen[1]
@@ -87,8 +75,8 @@ class Operator:
         psql = ["runuser", "-u", "postgres", "--", "psql", "--host=/tmp", "-Atc", _STREAMING]
         streaming = lab.exec(active, *psql).stdout.lower().split()
         for node in sorted(cluster.online(status) - {active}):
-            if node.lower() not in streaming and (_is_locked(status, node) or has_lasted(node)):
-                self._repair(node, active)
+            if node.lower() not in streaming and has_lasted(node):
+                self._repair(node)
                 break
         return False
 
@@ -102,17 +90,13 @@ class Operator:
         state = answer(self._lab, node, "sh", "-c", "systemctl is-active pacemaker || true")
         return has_booted and state == "inactive\n"
 
-    def _start_cluster(self, node: str, active: str | None) -> None:
-        try:
-            self._note(f"operator: start the cluster on {node}")
-            # The repair may wait for a promotion first.
-            self._lab.exec(node, "systemctl", "start", "pacemaker", timeout_s=RECOVERY_S)
-        except LabError as error:
-            self._copy_if_advised(node, active, error)
+    def _start_cluster(self, node: str) -> None:
+        self._note(f"operator: start the cluster on {node}")
+        self._lab.exec(node, "systemctl", "start", "pacemaker", timeout_s=RECOVERY_S)
 
-    def _copy_if_advised(self, node: str, active: str | None, error: LabError) -> None:
+    def _copy_if_advised(self, node: str, error: LabError) -> None:
         # A copy would hide a command that fails for no good reason.
-        if active is None or _ADVICE_TO_COPY not in str(error):
+        if _ADVICE_TO_COPY not in str(error):
             raise error
         self._note(f"operator: {error}")
         self._act(f"copy the database to {node}")
@@ -132,13 +116,13 @@ class Operator:
             self._lab.exec(asked, "pcs", *command)
         return bool(commands)
 
-    def _repair(self, node: str, active: str) -> None:
+    def _repair(self, node: str) -> None:
         """Make a node a standby, and copy the database if that does not help."""
         self._act(f"rejoin on {node}")
         try:
             self._lab.exec(node, "ocf-aws", "rejoin", RESOURCE, timeout_s=RECOVERY_S)
         except LabError as error:
-            self._copy_if_advised(node, active, error)
+            self._copy_if_advised(node, error)
 
     def _resume(self) -> None:
         """Ask for the promotion of a database, which the script refuses if it may lack commits."""
@@ -151,9 +135,3 @@ class Operator:
             if done.returncode == 0:
                 return
             self._note(done.stderr.strip())
-
-
-def _is_locked(status: ET.Element, node: str) -> bool:
-    """Return whether crm_mon shows the agent's message about its lock file."""
-    failures = status.iterfind(f"./failures/failure[@node='{node}']")
-    return any("PGSQL.lock" in failure.get("exitreason", "") for failure in failures)

@@ -7,12 +7,11 @@ import time
 from collections.abc import Callable
 
 from harness import postgresql_version
-from harness.replicated_postgresql import CLONE, Writer, healthy_active_node, promoted, sql
+from harness.replicated_postgresql import CLONE, Writer, promoted, sql
 from lab import cluster, power
 from lab.handle import Lab
 from lab.state import LabError, until
 
-from chaos import postgresql_operator as operator
 from chaos.postgresql_cluster import address, answer, is_idle, view
 from chaos.postgresql_story import FROM_SNAPSHOT, Kind, Step
 
@@ -304,11 +303,6 @@ class Player:
         self._shell(node, "nft add table inet story; nft delete table inet story")
 
     def _move(self, node: str) -> None:
-        if len(self._lab.topology.nodes) == 2:
-            if self._unreachable or not healthy_active_node(self._lab):
-                raise LabError("the manual allows a move only while the standby is synchronous")
-            operator.make_standby(self._lab, self._active)
-            return
         try:
             self._pcs("resource", "move", CLONE, node, "--promoted", f"--wait={_REACTION_S}")
         finally:

@@ -93,7 +93,7 @@ def draw(seed: int, nodes: int) -> list[Step]:
     while len(steps) < 2:
         steps = _overlapping_troubles(chance, nodes)
         steps += _failures(chance, nodes, any(step.kind in FROM_SNAPSHOT for step in steps))
-    if nodes > 2 and chance.random() < 0.7:
+    if chance.random() < 0.7:
         _add_mistake(chance, steps, nodes)
     return [replace(step, pause_s=_pause(chance, step)) for step in steps]
 

@@ -1,9 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""What can happen to PostgreSQL on two nodes, and an operator who follows its page of the manual."""
+"""What can happen to PostgreSQL on two nodes, and what the manual then asks of an operator."""
 
 import contextlib
 import time
-import xml.etree.ElementTree as ET
 from collections.abc import Iterator
 from dataclasses import dataclass
 
@@ -12,27 +11,24 @@ from lab.handle import Lab
 from lab.state import LabError, until
 
 from harness import manual
-from harness.clusters import attribute, on_standby
+from harness.clusters import failures, on_standby
 from harness.replicated_postgresql import (
-    ALERT,
     CLONE,
     FAULTS,
     RESOURCE,
     SETTLE_S,
     Fault,
     active_node,
-    healthy_active_node,
     promoted,
     sql,
     until_it_boots,
+    wait_reason,
 )
 
 PAGE = "docs/operate/postgresql.md"
 RESUME = manual.commands(PAGE, "No database is promoted")[0].split()
 # How long EC2 refuses to fence a node that is cut off. It is longer than all timeouts of replication.
 REFUSAL_S = 45
-# How long the operator lets the cluster try before promoting a database.
-PATIENCE_S = 60
 RECOVERY_S = 480
 
 # --- the operator --------------------------------------------------------------------------------
@@ -50,55 +46,6 @@ def rejoin(lab: Lab, node: str) -> None:
     if done.returncode != 0:
         assert "ocf-aws discard" in done.stderr, done.stderr
         follow(lab, node, "Copy the database again")
-
-
-def _locked(status: ET.Element) -> list[str]:
-    """Return the nodes for which crm_mon shows the agent's message about its lock file."""
-    failures = status.iterfind("./failures/failure")
-    return [each.attrib["node"] for each in failures if "PGSQL.lock" in each.get("exitreason", "")]
-
-
-def _strays(status: ET.Element) -> list[str]:
-    """Return the nodes whose databases run without replicating."""
-    return [
-        node.attrib["name"]
-        for state in ("HS:alone", "HS:connected")
-        for node in status.iterfind(f".//attribute[@name='db-status'][@value='{state}']/..")
-    ]
-
-
-def attend(lab: Lab) -> None:
-    """Switch on nodes that are off, and do what the page says until both databases replicate."""
-    deadline = time.monotonic() + RECOVERY_S
-    active, since = None, time.monotonic()
-    while not healthy_active_node(lab):
-        if time.monotonic() > deadline:
-            raise LabError(f"the databases do not replicate after {RECOVERY_S} s with an operator")
-        if not all(map(lab.is_running, lab.topology.nodes)):
-            lab.repair()
-        status = _status_of_both(lab)
-        if status is None or promoted(status) != active:
-            active, since = None if status is None else promoted(status), time.monotonic()
-        is_overdue = time.monotonic() > since + PATIENCE_S
-        if status is not None and active:
-            for node in {*_locked(status), *(_strays(status) if is_overdue else ())} - {active}:
-                rejoin(lab, node)
-                since = time.monotonic()
-        elif is_overdue:
-            for node in lab.topology.nodes:
-                if lab.exec(node, *RESUME, check=False).returncode == 0:
-                    break
-            since = time.monotonic()
-        time.sleep(2)
-
-
-def _status_of_both(lab: Lab) -> ET.Element | None:
-    """Return the XML of crm_mon if both nodes are online."""
-    try:
-        status = lab.cluster()
-    except LabError:  # no node runs its cluster
-        return None
-    return status if cluster.online(status) == set(lab.topology.nodes) else None
 
 
 # --- steps ---------------------------------------------------------------------------------------
@@ -147,31 +94,6 @@ def unblock_quorum(lab: Lab, node: str) -> None:
     lab.exec(node, "corosync-cmapctl", "-s", "quorum.cancel_wait_for_all", "u8", "1")
 
 
-def wait_offered(lab: Lab, node: str) -> None:
-    """Wait until the agent has offered a database for promotion, and the cluster has reacted."""
-
-    def is_offered() -> bool:
-        query = ["crm_attribute", "--lifetime=reboot", f"--name=master-{RESOURCE}", "--query", "-q"]
-        return lab.exec(node, *query, check=False).stdout.strip() == "1000"
-
-    until(is_offered, SETTLE_S, f"the agent to offer {node}", 1)
-    lab.exec(node, "crm_resource", "--wait")
-
-
-@contextlib.contextmanager
-def _alert_agent(lab: Lab, survivor: str, path: str) -> Iterator[None]:
-    """Replace the alert agent for the duration of a with statement, from a node that stays on."""
-    change = ["cibadmin", "--modify", "--xml-text"]
-    lab.exec(survivor, *change, f'<alert id="db-alert" path="{path}"/>')
-    yield
-    lab.exec(survivor, *change, f'<alert id="db-alert" path="{ALERT}"/>')
-
-
-def _set(lab: Lab, active: str, setting: str) -> None:
-    sql(lab, active, f"ALTER SYSTEM {setting}")
-    sql(lab, active, "SELECT pg_reload_conf()")
-
-
 def _stop_processes(lab: Lab, node: str, pids: str) -> None:
     lab.exec(node, "sh", "-ec", f"kill -STOP {pids}")
 
@@ -189,10 +111,7 @@ def _move_by_standby(lab: Lab, active: str, others: list[str]) -> None:
 
 
 def _move_by_constraint(lab: Lab, active: str, others: list[str]) -> None:
-    # pcs may report a failure, because the demotion stops the former active database.
-    lab.exec(active, "pcs", "resource", "move", CLONE, others[0], "--promoted", check=False)
-    until(lambda: active_node(lab) == others[0], SETTLE_S, f"{others[0]} to be promoted", 1)
-    attend(lab)
+    lab.exec(active, "pcs", "resource", "move", CLONE, others[0], "--promoted")
 
 
 def kill_standby(lab: Lab, _active: str, others: list[str]) -> None:
@@ -211,19 +130,15 @@ def _freeze_standby(lab: Lab, _active: str, others: list[str]) -> None:
 
 def _freeze_standby_database(lab: Lab, _active: str, others: list[str]) -> None:
     postmaster = "$(head -n 1 /srv/postgresql/postmaster.pid)"
-    with until_it_boots(lab, others[0]):
-        _stop_processes(lab, others[0], f"{postmaster} $(pgrep --parent {postmaster})")
+    _stop_processes(lab, others[0], f"{postmaster} $(pgrep --parent {postmaster})")
+    until(lambda: failures(lab), SETTLE_S, "the monitor to fail", 1)
 
 
-def _freeze_wal_receiver(lab: Lab, _active: str, others: list[str]) -> None:
+def _freeze_wal_receiver(lab: Lab, active: str, others: list[str]) -> None:
     """The standby passes its monitor, so commits wait for the operator."""
     (standby,) = others
     _stop_processes(lab, standby, sql(lab, standby, "SELECT pid FROM pg_stat_wal_receiver"))
-
-    def is_shown() -> bool:
-        return attribute(lab, standby, "db-status") == "HS:potential"
-
-    until(is_shown, SETTLE_S, "crm_mon to show that commits wait", 1)
+    wait_reason(lab, active, "commits wait")
     rejoin(lab, standby)
 
 
@@ -250,31 +165,8 @@ def _isolate_active(lab: Lab, active: str, others: list[str]) -> None:
         time.sleep(REFUSAL_S)
 
 
-def _isolate_active_without_alert(lab: Lab, active: str, others: list[str]) -> None:
-    _set(lab, active, "SET wal_sender_timeout = '20s'")
-    with _alert_agent(lab, others[0], "/missing"):
-        _isolate_active(lab, active, others)
-        until(lambda: active_node(lab) == others[0], SETTLE_S, f"{others[0]} to be promoted", 1)
-    # The former active node gets its settings from pg_rewind.
-    _set(lab, others[0], "RESET wal_sender_timeout")
-
-
-def _kill_standby_without_alert(lab: Lab, active: str, others: list[str]) -> None:
-    _set(lab, active, "SET wal_sender_timeout = '20s'")
-    with _alert_agent(lab, active, "/missing"):
-        kill_standby(lab, active, others)
-        wait_alone(lab, active)
-    _set(lab, active, "RESET wal_sender_timeout")
-
-
-def _cut_with_failing_alert(lab: Lab, active: str, others: list[str]) -> None:
-    with _alert_agent(lab, active, "/bin/false"):
-        _cut(lab, active, others)
-        wait_alone(lab, active)
-
-
 def _fence_standby(lab: Lab, active: str, others: list[str]) -> None:
-    """The standby stays off, so that only the report of its fencing can let commits go on."""
+    """The standby stays off, so that only its fencing, which nothing notifies, can let commits go on."""
     lab.exec(active, "stonith_admin", "--fence", others[0])
     wait_alone(lab, active)
     lab.repair()
@@ -295,8 +187,6 @@ def _kill_both(first: str) -> Fault:
             lab.kill(node)
         boot_alone(lab, order[0])
         switch(lab, order[1], "on")
-        until(lambda: _status_of_both(lab) is not None, SETTLE_S, "both nodes to be online", 1)
-        attend(lab)
 
     return fault
 
@@ -330,7 +220,8 @@ def _give_quorum_to_old_standby(lab: Lab, active: str, others: list[str]) -> Non
     with until_it_boots(lab, active):
         unblock_quorum(lab, standby)
     lab.kill(active)
-    wait_offered(lab, standby)
+    wait_reason(lab, standby, "commits may be only on")
+    lab.exec(standby, "crm_resource", "--wait")
     if active_node(lab):
         raise LabError(f"{standby} was promoted without the commits of {active}")
     if lab.exec(standby, *RESUME, check=False).returncode == 0:
@@ -356,9 +247,6 @@ CASES = {
     "network between the nodes cut": Case(_cut, False),
     "move by constraint": Case(_move_by_constraint, True),
     "active node isolated, fenced late": Case(_isolate_active, True),
-    "active node isolated, fenced late, no alert agent": Case(_isolate_active_without_alert, True),
-    "standby killed, no alert agent": Case(_kill_standby_without_alert, False),
-    "network cut, alert agent fails": Case(_cut_with_failing_alert, False),
     "standby fenced by an operator": Case(_fence_standby, False),
     "standby reboots before it is fenced": Case(_reboot_standby_before_fencing, False),
     "database of the standby frozen": Case(_freeze_standby_database, False),

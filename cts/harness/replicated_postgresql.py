@@ -12,7 +12,6 @@ import bisect
 import contextlib
 import itertools
 import json
-import math
 import re
 import shlex
 import subprocess
@@ -36,7 +35,6 @@ from harness.multi_region import SCENARIOS
 CLONE, RESOURCE = "db-clone", "db"
 SETTLE_S = 180
 SCRIPT = "/usr/libexec/ocf-aws/postgresql"
-ALERT = "/usr/libexec/ocf-aws/postgresql-alert"
 SETTINGS = "/etc/ocf-aws/postgresql.conf"
 PASSWORD_FILE = "/etc/ocf-aws/postgresql.password"
 _CLIENT = "host={} dbname=postgres user=app password=app target_session_attrs=read-write"
@@ -201,23 +199,17 @@ def waiting(status: ET.Element) -> dict[str, str]:
     }
 
 
-def is_starting(status: ET.Element) -> bool:
-    """Return whether a managed database has had no recurring monitor since its last action.
+def wait_reason(lab: Lab, node: str, reason: str = "") -> None:
+    """Wait until crm_mon shows why a database, or its commits, wait."""
 
-    On two nodes, a monitor of the active database may find the standby synchronous while that still
-    starts. The notification of the start then withdraws its score until the next monitor. Pacemaker
-    begins to monitor the standby after that notification.
-    """
+    def is_shown() -> bool:
+        try:
+            shown = waiting(lab.cluster())
+        except LabError:  # no node runs its cluster yet
+            return False
+        return node in shown and reason in shown[node]
 
-    def order(operation: ET.Element) -> float:
-        return math.inf if operation.get("call") == "-1" else int(operation.attrib["call"])
-
-    for node in status.iterfind(f".//resource[@id='{RESOURCE}'][@managed='true']/node"):
-        history = f"./node_history/node[@name='{node.get('name')}']"
-        operations = status.findall(f"{history}/resource_history[@id='{RESOURCE}']/*")
-        if not operations or max(operations, key=order).get("interval") is None:
-            return True
-    return False
+    until(is_shown, SETTLE_S, f"{node} to say '{reason}'", 1)
 
 
 def healthy_active_node(lab: Lab) -> str | None:
@@ -231,8 +223,6 @@ def healthy_active_node(lab: Lab) -> str | None:
         scores = status.findall(f".//attribute[@name='master-{RESOURCE}']")
         promotable = [score for score in scores if not score.get("value", "-").startswith("-")]
         if active is None or cluster.online(status) != nodes or len(promotable) != len(nodes):
-            return None
-        if len(nodes) == 2 and is_starting(status):
             return None
         standbys = {node.lower() for node in nodes - {active}}
         return active if set(sql(lab, active, query).split()) == standbys else None

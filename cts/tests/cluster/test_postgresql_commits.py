@@ -11,10 +11,10 @@ from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
-from harness import postgresql_two_nodes as two_nodes
 from harness import status
 from harness.clusters import attribute
 from harness.lab_names import lab_name
+from harness.postgresql_alone import Node
 from harness.postgresql_two_nodes import switch
 from harness.replicated_postgresql import (
     SCRIPT,
@@ -29,6 +29,7 @@ from harness.replicated_postgresql import (
     three_zones,
     until_it_boots,
     wait_healthy,
+    wait_reason,
     waiting,
 )
 from lab.handle import Lab
@@ -69,14 +70,7 @@ class Cluster:
 
     def wait_refusal(self, node: str, reason: str) -> None:
         """Wait until crm_mon says why a database is not promoted."""
-
-        def is_decided() -> bool:
-            try:
-                return reason in waiting(self.lab.cluster()).get(node, "")
-            except LabError:  # no node runs its cluster yet
-                return False
-
-        until(is_decided, SETTLE_S, f"{node} to say '{reason}'", 1)
+        wait_reason(self.lab, node, reason)
         assert active_node(self.lab) is None
         refused = self.lab.exec(node, SCRIPT, "resume", check=False)
         assert refused.returncode == 1
@@ -128,9 +122,12 @@ class TestTwoNodes:
         lab.exec(active, "kill", "-STOP", checkpointer)
         try:
             lab.exec(active, "pcs", "node", "unstandby", standby)
-            states = ("HS:potential", "HS:sync")
-            until(lambda: attribute(lab, standby, "db-status") in states, SETTLE_S, "a standby", 1)
-            assert attribute(lab, standby, "db-status") == "HS:potential"
+            shown = "SELECT 1 FROM pg_stat_replication WHERE sync_state = 'quorum'"
+            until(lambda: sql(lab, active, shown), SETTLE_S, "a standby", 1)
+            with stalled(lab, standby):
+                two.commit(active)
+            two.wait_recorded(active)
+            assert attribute(lab, standby, "master-db") == "-INFINITY"
         finally:
             lab.exec(active, "kill", "-CONT", checkpointer)
         assert two.roles() == [active, standby]
@@ -146,7 +143,7 @@ class TestTwoNodes:
         lab.restore(nodes[restored], snapshot)
         lab.repair()
         assert two.check() == nodes[1 - restored]
-        two_nodes.attend(lab)
+        two.roles()
 
     def test_restored_node_that_was_alone_is_not_promoted(self, two: Cluster) -> None:
         """Its files say that it has all commits. The other node has more, and cannot know if all."""
@@ -165,7 +162,7 @@ class TestTwoNodes:
             two.wait_refusal(node, "resume")
         lab.exec(standby, SCRIPT, "resume", "--force")
         assert two.check() == standby
-        two_nodes.attend(lab)
+        two.roles()
 
     def test_standby_takes_over_from_a_database_that_crashes(self, two: Cluster) -> None:
         lab, (active, standby) = two.lab, two.roles()
@@ -174,18 +171,55 @@ class TestTwoNodes:
         until(lambda: active_node(lab) == standby, SETTLE_S, f"{standby} to be promoted", 1)
         two.check()
 
-    def test_role_may_be_called_master(self, two: Cluster) -> None:
-        """Pacemaker of SLES 15 has the old names of the roles."""
-        active = two.check()
-        old_names = f"""
-            mkdir -p /run/sles
-            printf '#!/bin/sh\\n%s "$@" | sed "s/Promoted/Master/; s/Unpromoted/Slave/"\\n' \\
-                "$(command -v crm_mon)" >/run/sles/crm_mon
-            chmod 755 /run/sles/crm_mon
-            PATH=/run/sles:$PATH {SCRIPT} resume --force
+    def test_standby_that_a_dba_restarts_can_take_over_again(self, two: Cluster) -> None:
+        lab, (active, standby) = two.lab, two.roles()
+        lab.exec(active, "pcs", "resource", "unmanage", "db-clone", "--monitor")
+        lab.exec(active, "crm_resource", "--wait")
+        Node(lab, standby).sh("pg pg_ctl -D /srv/postgresql -l /dev/null restart")
+        lab.exec(active, "pcs", "resource", "manage", "db-clone", "--monitor")
+        two.commit(active)
+        two.wait_recorded(active)
+        two.roles()
+        with until_it_boots(lab, active):
+            lab.kill(active)
+        lab.kill(active)
+        assert two.check() == standby
+        lab.repair()
+
+    def test_restored_data_is_saved_before_a_rewind(self, two: Cluster) -> None:
+        lab, (active, standby) = two.lab, two.roles()
+        with stalled(lab, standby):
+            sql(lab, active, "SET synchronous_commit = local; CREATE TABLE later AS SELECT 7")
+            sql(lab, active, "CHECKPOINT")
+            snapshot = lab.snapshot(active)
+            with until_it_boots(lab, active):
+                lab.kill(active)
+            lab.kill(active)
+        assert two.check() == standby
+        lab.restore(active, snapshot)
+        two.roles()
+        saved = Node(lab, active).sh("""
+            cd /srv/postgresql-before-rewind-*; rm -f standby.signal
+            echo "SELECT 'row ' || l FROM later l" | pg postgres --single -D . postgres""")
+        assert "row (7)" in saved
+
+    def test_timelines_with_one_number_and_origin_are_told_apart(self, two: Cluster) -> None:
+        """`resume --force` promotes a database at the place at which a lost one was promoted.
+        This is the last test of the cluster.
         """
-        refused = two.lab.exec(active, "sh", "-ec", old_names, check=False)
-        assert "A database is active already" in refused.stderr
+        lab, (forced, lost) = two.lab, two.roles()
+        two.patch(forced)
+        assert two.check() == lost
+        sql(lab, lost, "CREATE TABLE given_up ()")
+        two.patch(lost)
+        lab.exec(forced, "pcs", "node", "unstandby", forced)
+        two.wait_refusal(forced, "resume db --force")
+        lab.exec(forced, SCRIPT, "resume", "--force")
+        assert two.check() == forced
+        sql(lab, forced, "CREATE TABLE longer AS SELECT generate_series(1, 100000)")
+        lab.exec(forced, "pcs", "node", "unstandby", lost)
+        wait_reason(lab, lost, "ocf-aws discard")
+        two.commit(forced)
 
 
 class TestThreeNodes:

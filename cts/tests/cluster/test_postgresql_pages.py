@@ -62,10 +62,6 @@ n1# /usr/libexec/ocf-aws/postgresql hand-over
 """
 LOAD_TWO = "pcs cluster cib-push postgresql-two-nodes.xml scope=configuration\n"
 LOAD_TWO_BY_CRM = "crm configure load update postgresql-two-nodes-crmsh.conf\n"
-CHECK_TWO = """\
-OCF_CHECK_LEVEL=10 crm_resource -r vip --validate
-crm_mon -1A
-"""
 
 
 def new_account(nodes):
@@ -199,7 +195,7 @@ def test_two_nodes(agents: Path, tmp_path: Path) -> None:
         assert wait_healthy(lab) == "n1"
         with writing(lab, tmp_path / "client.jsonl") as writer:
             writer.wait_served_by("n1")
-            assert "HS:sync" in run(lab, "n1", CHECK_TWO)
+            assert "ok: " in run(lab, "n1", VALIDATE)
             check_commits_survive_the_active_node(lab, writer)
             assert writer.observe("planned move", CASES["planned move"].fault).lost == []
             assert "runs on n2" in run(lab, "n1", "ocf-aws switchover db --to n2")
@@ -211,7 +207,7 @@ def test_pcs_and_crm_create_the_ready_configuration_of_two_nodes(agents: Path) -
     with three_zones(lab_name("pgtools"), nodes=2, agents=agents) as lab:
         multi_region.make_by_pcs(lab, name)
         assert multi_region.of_cluster(lab) == multi_region.of_file(name)
-        for section in ("alerts", "constraints", "resources", "rsc_defaults", "crm_config"):
+        for section in ("constraints", "resources", "rsc_defaults", "crm_config"):
             lab.exec("n1", "cibadmin", "--replace", "--scope", section, "-X", f"<{section}/>")
         run(lab, "n1", f"cd {SCENARIOS}\n{LOAD_TWO_BY_CRM}")
         assert multi_region.of_cluster(lab) == multi_region.of_file(name)

@@ -11,19 +11,18 @@ from pathlib import Path
 
 import pytest
 from harness import postgresql_two_nodes as two_nodes
+from harness.clusters import failures
 from harness.lab_names import lab_name
 from harness.postgresql_two_nodes import CASES
-from harness.postgresql_version import programs
 from harness.replicated_postgresql import (
-    SCRIPT,
     SETTLE_S,
     Writer,
     active_node,
-    prepare,
     sql,
     stalled,
     until_it_boots,
     wait_healthy,
+    wait_reason,
     written_cluster,
 )
 from harness.volumes import needs_volumes
@@ -53,23 +52,6 @@ def test_standby_takes_over_from_a_killed_node(agents: Path, tmp_path: Path) -> 
 
 
 @pytest.mark.long
-def test_database_starts_although_its_old_process_id_is_in_use(agents: Path) -> None:
-    """A power loss leaves the lock file of the socket, and many systems keep /tmp at boot."""
-    as_postgres = "setpriv --reuid=postgres --regid=postgres --clear-groups"
-    start = f"cd /; {as_postgres} {programs()}/pg_ctl -D /srv/postgresql -l /dev/null start"
-    reuse = f"{as_postgres} sleep 600 >/dev/null 2>&1 & echo $! >/tmp/.s.PGSQL.5432.lock"
-    with Lab.running(lab_name("pgpid"), agents=agents) as lab:
-        prepare(lab)
-        # Up to 0.3.0, the socket itself was in /tmp.
-        lab.exec("n1", "sed", "-i", "/^unix_socket/d", "/srv/postgresql-node/node.conf")
-        lab.exec("n1", "rm", "/tmp/.s.PGSQL.5432")
-        lab.exec("n1", "sh", "-ec", f"{reuse}; chown postgres /tmp/.s.PGSQL.5432.lock")
-        assert lab.exec("n1", "sh", "-ec", start, check=False).returncode == 1
-        lab.exec("n1", SCRIPT, "rejoin")
-        lab.exec("n1", "sh", "-ec", start)
-
-
-@pytest.mark.long
 @needs_volumes
 @pytest.mark.parametrize("name", CASES)
 def test_no_acknowledged_commit_is_lost(cluster: Cluster, name: str) -> None:
@@ -84,14 +66,13 @@ def test_no_acknowledged_commit_is_lost(cluster: Cluster, name: str) -> None:
 @pytest.mark.long
 @needs_volumes
 def test_lone_database_starts_again_after_a_crash(cluster: Cluster) -> None:
-    """No other database can take over, so the agent's lock file must not keep this one stopped."""
 
     def crash_alone(lab: Lab, active: str, others: list[str]) -> None:
         (standby,) = others
         lab.exec(standby, "crm_standby", "--update", "on")
         two_nodes.wait_alone(lab, active)
         lab.exec(active, "sh", "-ec", "kill -QUIT $(head -n 1 /srv/postgresql/postmaster.pid)")
-        until(lambda: not active_node(lab), SETTLE_S, "the cluster to notice the crash", 0.5)
+        until(lambda: failures(lab), SETTLE_S, "the cluster to notice the crash", 0.5)
         cluster[1].wait_served_by(active)
         lab.exec(standby, "crm_standby", "--delete")
 
@@ -114,19 +95,17 @@ def test_data_of_an_interrupted_rewind_is_copied_again(cluster: Cluster) -> None
             lab.exec(active, "pcs", "node", "standby", active, "--wait")
         until(lambda: active_node(lab) == heir, SETTLE_S, f"{heir} to be promoted", 1)
         # pg_rewind reads the files of the active database with this function.
-        grant = "EXECUTE ON FUNCTION pg_ls_dir(text, boolean, boolean)"
+        grant = "EXECUTE ON FUNCTION pg_stat_file(text, boolean)"
         sql(lab, heir, f"REVOKE {grant} FROM replicator")
-        assert "permission denied" in lab.exec(active, SCRIPT, "rejoin").stdout
-        sql(lab, heir, f"GRANT {grant} TO replicator")
+        lab.exec(active, "pcs", "node", "unstandby", active)
+        wait_reason(lab, active, "ocf-aws rejoin")
         lab.exec(active, "chmod", "400", "/srv/postgresql/pg_xact/0000")
-        assert "could not open target file" in lab.exec(active, SCRIPT, "rejoin").stdout
+        sql(lab, heir, f"GRANT {grant} TO replicator")
+        lab.exec(active, "ocf-aws", "rejoin", "db", check=False, timeout_s=SETTLE_S)
         with until_it_boots(lab, active):
             lab.kill(active)
-        lab.exec(active, "systemctl", "is-system-running", "--wait")
-        assert "pg_rewind has not finished" in lab.exec(active, SCRIPT, "rejoin").stdout
-        until(lambda: active in lab.online(), SETTLE_S, f"{active} to be online", 1)
+        until(lambda: "has not finished" in str(failures(lab)), SETTLE_S, "the reason", 1)
         two_nodes.follow(lab, active, "Copy the database again")
-        lab.exec(active, "pcs", "node", "unstandby", active)
 
     result = cluster[1].observe("interrupted rewind", interrupt)
     assert result.lost == []
@@ -150,8 +129,6 @@ def test_operator_can_give_up_the_commits_of_a_node_that_is_lost(cluster: Cluste
     writer.wait_served_by(standby)
 
     two_nodes.switch(lab, active, "on")
-    lab.exec(active, "systemctl", "is-system-running", "--wait")
-    assert "commits that the active one lacks" in lab.exec(active, SCRIPT, "rejoin").stdout
-    until(lambda: active in lab.online(), SETTLE_S, f"{active} to be online", 1)
+    wait_reason(lab, active, "commits that the active database lacks")
     two_nodes.follow(lab, active, "Copy the database again")
     assert wait_healthy(lab) == standby

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""What has gone wrong with PostgreSQL on three nodes, judged only by clients and public commands.
+"""What has gone wrong with PostgreSQL on two and three nodes, judged only by clients and public commands.
 
 A client writes all the time. After each test all databases replicate, no row is missing, and no node
 has been fenced.
@@ -50,10 +50,12 @@ done &
 """
 
 
-@pytest.fixture(scope="module")
-def cluster(agents, tmp_path_factory):
+@pytest.fixture(scope="module", params=[2, 3], ids=["two", "three"])
+def cluster(request, agents, tmp_path_factory):
     record = tmp_path_factory.mktemp("client") / "client.jsonl"
-    with written_cluster(lab_name("pgthree"), 3, record, agents=agents) as running:
+    with written_cluster(
+        lab_name(f"pgof{request.param}"), request.param, record, agents=agents
+    ) as running:
         yield running
 
 
@@ -106,7 +108,7 @@ def test_standbys_replicate_over_tls_from_the_address_of_the_node(nodes):
     query = (
         "SELECT ssl FROM pg_stat_replication JOIN pg_stat_ssl USING (pid) WHERE state = 'streaming'"
     )
-    assert active.sql(query).split() == ["t", "t"]
+    assert active.sql(query).split() == ["t"] * len(standbys)
     for node in standbys:
         assert node.sql("SELECT sender_host FROM pg_stat_wal_receiver") == active.address
 
@@ -120,7 +122,7 @@ def test_clean_stop_keeps_unlogged_tables(nodes):
 
 
 def test_typing_error_stops_only_a_database_that_starts_with_it(lab, writer, nodes):
-    active, standby, _third = nodes
+    active, standby, *_ = nodes
     with appended(nodes, "work_mem = 64mb"):
         assert_undisturbed(lab, writer, active)
         standby.sh(f"kill -QUIT {POSTMASTER}")
@@ -163,7 +165,7 @@ def test_crashed_database_is_replaced_and_follows_by_itself(writer, nodes):
 
 @pytest.mark.parametrize("fault", ["refuse", "hang"])
 def test_switchover_returns_if_aws_fails_in_the_middle(lab, writer, nodes, fault):
-    active, standby, _third = nodes
+    active, standby, *_ = nodes
     command = lab.command(active.name, "ocf-aws", "switchover", "db", "--to", standby.name)
     # The check is over at this line, and the routes move only after two stops.
     try:
@@ -199,7 +201,7 @@ def test_preferences_of_the_administrator_change_nothing(lab, writer, nodes):
     changes = [f"ALTER {each} SET {setting}" for each in databases for setting in settings]
     changes += [f"ALTER ROLE app SET {setting}" for setting in usual]
     psql = "pg env PGOPTIONS='-c statement_timeout=0' psql -X -h /tmp -v ON_ERROR_STOP=1"
-    active, standby, _third = nodes
+    active, standby, *_ = nodes
     for node in nodes:
         node.sh(r"mount -t tmpfs home ~postgres; printf '%s\n' '\timing' >~postgres/.psqlrc")
     active.sh(f'{psql} -c "{"; ".join([liar, *changes])}"')
@@ -284,7 +286,7 @@ def test_long_recovery_ends(lab, writer, nodes):
 
 
 def test_standby_that_is_far_behind_cannot_take_over(lab, nodes):
-    active, standby, _third = nodes
+    active, standby, *_ = nodes
 
     def is_unfit():
         standbys = status.ask(lab, active.name).services[CLONE]["standbys"]
@@ -299,9 +301,11 @@ def test_standby_that_is_far_behind_cannot_take_over(lab, nodes):
 
 def test_standby_that_has_paused_its_replay_does_not_block_a_failover(lab, writer, nodes):
     """It is the only one with the last commits."""
-    active, paused, third = nodes
+    active, paused, *others = nodes
     paused.sql("SELECT pg_wal_replay_pause()")
-    with stalled(lab, third.name, [paused.name]):
+    with contextlib.ExitStack() as stack:
+        for node in others:
+            stack.enter_context(stalled(lab, node.name, [paused.name]))
         active.write_segments(20)
         writer.wait_write()
         active.sh(f"kill -KILL {POSTMASTER}; pcs resource ban {CLONE} {active.name} --promoted")
@@ -350,7 +354,7 @@ def test_standby_gets_its_score_back_after_a_crash_of_the_attribute_daemon(lab, 
 
 def test_standby_catches_up_after_more_than_a_gigabyte(lab, nodes):
     """This is the last test, because each rewind would copy these segments."""
-    active, standby, _third = nodes
+    active, standby, *_ = nodes
     if int(active.sh(f"df -B 1G --output=avail {DATA} | tail -n 1")) < 20:
         pytest.skip("the volume is too small")
     standby.sh("ocf-aws drain")
