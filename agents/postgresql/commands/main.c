@@ -4,6 +4,7 @@
  * set-up run this program; docs/operate/postgresql.md explains the commands.
  */
 #include "commands/cluster.h"
+#include "commands/resume.h"
 
 #include <stdio.h>
 
@@ -27,6 +28,7 @@ static const struct command {
     /* The set-up. */
 
     /* Repairs. */
+    {"resume", 0, 1, SETTINGS | CONVERTED | MEMBER | FORCE, resume},
 
     /* Upgrades. */
 

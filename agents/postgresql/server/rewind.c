@@ -28,6 +28,13 @@ replica_is_unusable(const struct replica *r)
     return file_exists(r->server, REWINDING(r));
 }
 
+int
+replica_set_unusable(const struct replica *r, bool is_unusable, struct err *e)
+{
+    return is_unusable ? file_overwrite(r->server, REWINDING(r), "", e)
+                       : file_remove(r->server, REWINDING(r), e);
+}
+
 /* --- copies --- */
 
 /* The parent of the data may belong to root, so only root can remove or rename a copy. */

@@ -9,6 +9,8 @@
 /*! \brief Whether a rewind or a new copy has begun and not finished. */
 bool replica_is_unusable(const struct replica *r);
 
+int replica_set_unusable(const struct replica *r, bool is_unusable, struct err *e) OCF_MUST_CHECK;
+
 /*! \brief Copy the segments between two positions into a directory beside the data. */
 int replica_save_wal(const struct replica *r, const char *address, struct position from,
                      struct position to, struct err *e) OCF_MUST_CHECK;

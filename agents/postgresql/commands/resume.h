@@ -1,0 +1,10 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#ifndef OCF_AWS_POSTGRESQL_COMMANDS_RESUME_H
+#define OCF_AWS_POSTGRESQL_COMMANDS_RESUME_H
+
+#include "commands/host.h"
+
+/*! \brief The command `resume [--force]`: let the cluster promote the database of this node. */
+void resume(struct host *h, const char *const arguments[]);
+
+#endif
