@@ -40,10 +40,8 @@ lint-analyzer:
 	$(SUBMAKE) $(ANALYZED)
 
 # The parts of a program are checked when they are joined.
-lint-shell: $(B)/libexec/mirror $(B)/provider/drbd $(B)/libexec/postgresql-closed
-lint-shell: $(B)/libexec/ocf-shellfuncs $(B)/scenarios.made
-	git ls-files -z ':!*.md' ':!*.py' ':!agents/drbd/mirror' ':!agents/drbd/drbd' \
-	    ':!agents/postgresql/*.sh' ':!$(HOOKS)/postgresql-*' | \
+lint-shell: $(B)/libexec/mirror $(B)/provider/drbd $(B)/scenarios.made
+	git ls-files -z ':!*.md' ':!*.py' ':!agents/drbd/mirror' ':!agents/drbd/drbd' | \
 	    xargs -0 grep -lIE '^#! ?/bin/(ba|da)?sh' -- | \
 	    xargs shellcheck $(filter-out %.made,$^) $(B)/scenarios/*.sh
 
