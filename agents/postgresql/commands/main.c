@@ -4,7 +4,12 @@
  * set-up run this program; docs/operate/postgresql.md explains the commands.
  */
 #include "commands/cluster.h"
+#include "commands/first.h"
+#include "commands/import.h"
+#include "commands/prepare.h"
+#include "commands/repair_role.h"
 #include "commands/resume.h"
+#include "commands/secure.h"
 
 #include <stdio.h>
 
@@ -26,6 +31,18 @@ static const struct command {
     void (*run)(struct host *h, const char *const arguments[]); /* they end with nullptr */
 } commands[] = {
     /* The set-up. */
+    {"prepare", 0, 0, SETTINGS | CONVERTED | PASSWORD, command_prepare},
+    {"plan", 2, 2, 0, command_plan},
+    {"can-hand-over", 0, 0, SETTINGS | PASSWORD, command_can_hand_over},
+    {"hand-over", 0, 0, SETTINGS | PASSWORD, command_hand_over},
+    {"can-import", 3, 3, 0, command_can_import},
+    {"copy-data", 2, 3, 0, command_copy_data},
+    {"secure", 0, 0, SETTINGS | CONVERTED | PASSWORD, command_secure},
+    {"reserve-socket", 1, 1, 0, command_reserve_socket},
+    {"repair-role", 0, 0, SETTINGS | PASSWORD, command_repair_role},
+    {"check-role", 0, 0, SETTINGS, command_check_role},
+    {"check-password", 0, 0, SETTINGS, command_check_password},
+    {"missing-programs", 0, 0, SETTINGS, command_missing_programs},
 
     /* Repairs. */
     {"resume", 0, 1, SETTINGS | CONVERTED | MEMBER | FORCE, resume},
