@@ -9,7 +9,15 @@ from lab.handle import Lab
 from harness import postgresql_version
 from harness.replicated_postgresql import SCRIPT, SETTLE_S, sql
 
-_FUNCTIONS = f"""eval "$(sed '/^case $#:/,$d' {SCRIPT})"; read_settings; read_password"""
+_QUORUM = """<cib validate-with="pacemaker-3.0" admin_epoch="0" epoch="1" num_updates="0"
+    have-quorum="1" dc-uuid="1">
+  <configuration>
+    <crm_config/><nodes><node id="1" uname="n1"/></nodes><resources/><constraints/>
+  </configuration>
+  <status><node_state id="1" uname="n1" in_ccm="true" crmd="online" join="member"/></status>
+</cib>"""
+# Creates and starts the database of the first node. Pacemaker's tools take a file for its cluster.
+CREATE = f"echo '{_QUORUM}' >/run/quorum.xml; CIB_file=/run/quorum.xml {SCRIPT} prepare"
 _RESET = """
 for file in /srv/*/postmaster.pid /srv/*/*/postmaster.pid; do
     [ ! -e "$file" ] || pg pg_ctl -D "${file%/*}" -m immediate stop || true
@@ -55,14 +63,3 @@ class Node:
     def reset(self) -> None:
         """Remove all databases and settings."""
         self.sh(_RESET)
-
-
-def inside(script: str) -> str:
-    """Give a script the functions of the program, whose commands would first ask the cluster."""
-    return f"{_FUNCTIONS}\n{script}"
-
-
-# Creates and starts a database. Unlike `prepare`, this needs no cluster.
-CREATE = inside(
-    "write_own_settings; create_database; accept_volumes; start_database ''; create_replicator"
-)

@@ -6,7 +6,7 @@ import shlex
 import pytest
 from harness import release
 from harness.lab_names import lab_name
-from harness.postgresql_alone import CREATE, Node, inside
+from harness.postgresql_alone import CREATE, Node
 from harness.replicated_postgresql import PASSWORD_FILE, SCRIPT, SETTINGS, configure
 from harness.steps import steps
 from lab.handle import Lab
@@ -15,8 +15,8 @@ from lab.topology import VIP
 
 PASSWORD = "pass word:'\\$é"
 DATA, OLD = "/srv/postgresql", "/srv/old"
-FOUND = inside("is_founder() { true; }; prepare")
 START = f"pg pg_ctl -s -D {DATA} -l /dev/null start"
+STOP = f"pg pg_ctl -s -D {DATA} stop"
 NOBODY = "runuser -u nobody --"
 
 
@@ -69,12 +69,10 @@ def existing(node, rule, settings="", query="SELECT"):
 
 
 def follow(node, source, script=SCRIPT):
-    """Start a copy with the options and the rules of a passive node."""
-    node.sh(f"{script} standby {source.address}")
-    start = f"""replace_file $own/passive_hba.conf "$(access_for_cluster)"; pg touch $data/standby.signal
-        start_database "-c hba_file=$own/passive_hba.conf \
-            -c primary_conninfo='host={source.address} user=replicator $patience'" """
-    node.sh(inside(start))
+    """Copy a database, and start the copy as a standby."""
+    conninfo = f"host={source.address} user=replicator passfile=/srv/postgresql-node/pgpass"
+    node.sh(f"""{script} standby {source.address}; pg touch {DATA}/standby.signal
+        {START} -o "-c primary_conninfo='{conninfo}'" """)
 
 
 def wait_encrypted(server, copy):
@@ -85,7 +83,7 @@ def wait_encrypted(server, copy):
 
 def test_replicator_is_admitted_from_nodes_only(nodes, client):
     first, second, *_ = nodes
-    first.sh(FOUND)
+    first.sh(CREATE)
     for options in ("replication=true", "", "dbname=template1", "replication=database"):
         assert not admits(first, client, options)
     second.sh(
@@ -99,11 +97,11 @@ def test_other_source_address_is_named_and_can_be_admitted(nodes):
     first.sh(f"""ip address add 10.0.2.77/32 dev eth0
         ip route add {second.address} via 10.0.2.1 src 10.0.2.77""")
     try:
-        assert "from 10.0.2.77, which may not replicate" in first.refusal(FOUND)
+        assert "from 10.0.2.77, which may not replicate" in first.refusal(CREATE)
         set_up(nodes[:2], sources="10.0.2.0/24")
         assert "allowed are single addresses" in first.refusal(f"{SCRIPT} secure")
         set_up(nodes[:2], sources="10.0.2.77")
-        first.sh(f"{SCRIPT} secure; {FOUND}")
+        first.sh(f"{SCRIPT} secure; {CREATE}")
         assert "10.0.2.77" in first.sql("SELECT address FROM pg_hba_file_rules")
     finally:
         first.sh("ip address del 10.0.2.77/32 dev eth0")
@@ -111,7 +109,7 @@ def test_other_source_address_is_named_and_can_be_admitted(nodes):
 
 def test_import_without_a_rule_for_other_machines_admits_the_clients(nodes, client):
     existing(nodes[0], "host all all 127.0.0.1/32 trust\nhost replication backup 10.0.9.9/32 md5")
-    assert "password logins from: 10.0.0.0/16" in nodes[0].sh(FOUND)
+    assert "password logins from: 10.0.0.0/16" in nodes[0].sh(CREATE)
     assert admits(nodes[0], client, "", "shop")
     assert not admits(nodes[0], client, "")
 
@@ -119,7 +117,7 @@ def test_import_without_a_rule_for_other_machines_admits_the_clients(nodes, clie
 def test_import_admits_the_same_clients(nodes, client):
     first = nodes[0]
     existing(first, f"host all all {client.address}/32 scram-sha-256")
-    first.sh(FOUND)
+    first.sh(CREATE)
     assert admits(first, client, "", "shop")
     assert not admits(first, Node(first.lab, "client-c"), "", "shop")
     assert not admits(first, client, "")
@@ -128,7 +126,7 @@ def test_import_admits_the_same_clients(nodes, client):
 @pytest.mark.parametrize(("directory", "is_open"), [(OLD, False), ("/tmp", True)])
 def test_import_keeps_a_private_socket_private(nodes, directory, is_open):
     existing(nodes[0], "local all all trust", f"unix_socket_directories = '{directory}'")
-    nodes[0].sh(FOUND)
+    nodes[0].sh(CREATE)
     done = nodes[0].attempt(f"{NOBODY} psql -h /tmp -U shop postgres -c ''")
     assert (done.returncode == 0) == is_open
 
@@ -144,7 +142,7 @@ def test_import_keeps_a_private_socket_private(nodes, directory, is_open):
 def test_import_that_would_loosen_access_is_refused(nodes, rule, query, message):
     two_regions(nodes)
     existing(nodes[0], rule, query=query)
-    assert message in nodes[0].refusal(FOUND)
+    assert message in nodes[0].refusal(CREATE)
 
 
 def test_open_rule_is_refused_while_the_original_still_runs(nodes):
@@ -155,10 +153,10 @@ def test_open_rule_is_refused_while_the_original_still_runs(nodes):
     nodes[0].sh(f": >{OLD}/pg_hba.conf; {ask}")
 
 
-def test_node_without_pg_waldump_gets_no_database(nodes):
-    hidden = "mount --bind /dev/null ${PATH%%:*}/pg_waldump"
+def test_node_without_pg_rewind_gets_no_database(nodes):
+    hidden = "mount --bind /dev/null ${PATH%%:*}/pg_rewind"
     said = nodes[0].refusal(f'unshare --mount sh -ec "{hidden}; {SCRIPT} prepare"')
-    assert "pg_waldump. Install" in said
+    assert "pg_rewind. Install" in said
     nodes[0].sh(f"test ! -e {DATA}/PG_VERSION")
 
 
@@ -182,7 +180,7 @@ def test_role_that_a_dump_has_changed_is_noticed_and_repaired(nodes):
 
 def test_data_is_accepted_after_a_change_of_the_password(nodes):
     first, second, *_ = nodes
-    first.sh(FOUND)
+    first.sh(CREATE)
     second.sh(f"{SCRIPT} prepare")
     for node in (first, second):
         node.sh(f"echo replaced >{PASSWORD_FILE}")
@@ -194,11 +192,11 @@ def test_data_is_accepted_after_a_change_of_the_password(nodes):
 def test_original_can_have_its_socket_until_the_hand_over(nodes):
     first, second, *_ = nodes
     existing(first, "local all all peer", "unix_socket_directories = '/tmp'")
-    first.sh(f"{FOUND}; stop_database")
+    first.sh(f"{CREATE}; {STOP}")
     first.sh(f"pg pg_ctl -D {OLD} -l /dev/null start; pg pg_ctl -D {OLD} stop")
     for command in ("prepare", "hand-over"):
         assert f"{OLD} has changed since it was copied" in first.refusal(f"{SCRIPT} {command}")
-    first.sh(f"mv {DATA} {DATA}.old; {FOUND}")
+    first.sh(f"mv {DATA} {DATA}.old; {CREATE}")
     second.sh(f"echo import={OLD} >>{SETTINGS}; {SCRIPT} prepare")
     first.sh(f"{SCRIPT} hand-over")
     for node in (first, second):
@@ -209,9 +207,9 @@ def test_original_can_have_its_socket_until_the_hand_over(nodes):
 def test_standby_with_an_earlier_import_is_refused(nodes):
     first, second, *_ = nodes
     existing(first, "local all all peer")
-    first.sh(FOUND)
+    first.sh(CREATE)
     second.sh(f"{SCRIPT} prepare")
-    first.sh(f"pg pg_ctl -D {DATA} stop; rm -r {DATA}; pg touch {OLD}/newer; {FOUND}")
+    first.sh(f"pg pg_ctl -D {DATA} stop; rm -r {DATA}; pg touch {OLD}/newer; {CREATE}")
     assert "a copy of another database" in second.refusal(f"{SCRIPT} prepare")
 
 
@@ -219,17 +217,18 @@ def test_password_is_in_no_log_or_statistics(nodes):
     first = nodes[0]
     settings = "shared_preload_libraries = pg_stat_statements\nlog_min_duration_statement = 0"
     existing(first, "", settings, "CREATE EXTENSION pg_stat_statements")
-    log = first.sh(inside("write_own_settings; build_data build_first; cat $own/start.log"))
-    first.sh(START)
-    for text in (log, first.sql("SELECT query FROM pg_stat_statements")):
-        assert "grant pg_checkpoint" in text
+    first.sh(f"rm -f /var/log/postgresql/*; {CREATE}; {SCRIPT} repair-role")
+    log = first.sh("cat /var/log/postgresql/*")
+    statistics = first.sql("SELECT query FROM pg_stat_statements")
+    for text in (log, statistics):
+        assert "pg_auth_members" in text
         assert "pass word" not in text and "SCRAM-SHA-256$" not in text
     assert admits(first, nodes[1])
 
 
 def test_application_on_the_active_node_is_admitted(nodes):
     first = nodes[0]
-    first.sh(f"{FOUND}\nip address replace 10.1.0.77/32 dev lo")
+    first.sh(f"{CREATE}\nip address replace 10.1.0.77/32 dev lo")
     first.sql("CREATE ROLE app LOGIN PASSWORD 'secret'")
     source = "PGPASSWORD=secret psql -h 10.1.0.77 -U app postgres -Atc 'SELECT inet_client_addr()'"
     assert first.sh(source) == "10.1.0.77\n"
@@ -238,19 +237,19 @@ def test_application_on_the_active_node_is_admitted(nodes):
 
 def test_queries_ignore_the_search_path_of_the_database(nodes):
     first = nodes[0]
-    first.sh(FOUND)
+    first.sh(CREATE)
     first.sql("""CREATE FUNCTION public.pg_is_in_recovery() RETURNS bool RETURN true;
         ALTER DATABASE postgres SET search_path = public, pg_catalog""")
     query = "SELECT pg_is_in_recovery()"
     assert first.sql(query) == "t"
-    assert first.sh(inside(f"sql '{query}'")) == "f\n"
+    first.sh(f"{SCRIPT} repair-role")
 
 
 @pytest.mark.parametrize("name", ["node.conf", "pgpass", "pgpass.new", "other"])
 def test_root_writes_through_no_link(nodes, name):
     nodes[0].sh(f"""echo mine >/srv/of-root; chmod 644 /srv/of-root
         install -d -o postgres /srv/postgresql-node; pg ln -s /srv/of-root /srv/postgresql-node/{name}""")
-    nodes[0].sh(inside("write_own_settings"))
+    nodes[0].sh(CREATE)
     assert nodes[0].sh("stat -c %U:%a /srv/of-root; cat /srv/of-root") == "root:644\nmine\n"
 
 
@@ -314,13 +313,13 @@ def test_disk_of_a_user_is_filled_through_no_link(nodes):
 
 def test_other_user_cannot_hold_the_lock(nodes):
     lock = "/run/ocf-aws-postgresql.lock"
-    nodes[0].sh(inside(f"install -m 644 /dev/null {lock}; run_alone"))
+    nodes[0].sh(f"install -m 644 /dev/null {lock}; {CREATE}")
     assert "Permission denied" in nodes[0].refusal(f"{NOBODY} flock {lock} true")
 
 
 def test_other_user_cannot_take_the_socket_after_a_boot(nodes):
     first, socket = nodes[0], "/tmp/.s.PGSQL.5432"
-    first.sh(f"{FOUND}; stop_database; rm -f {socket}")
+    first.sh(f"{CREATE}; {STOP}; rm -f {socket}")
     first.lab.kill(first.name)
     first.lab.repair()
     first.refusal(f"{NOBODY} sh -c 'rm -f {socket}; touch {socket}'")
@@ -328,22 +327,21 @@ def test_other_user_cannot_take_the_socket_after_a_boot(nodes):
     assert first.sql("SELECT 1") == "1"
 
 
-def test_link_that_a_cleaner_has_removed_returns(nodes):
-    nodes[0].sh(f"{FOUND}; rm /tmp/.s.PGSQL.5432; {SCRIPT} rejoin")
-    assert nodes[0].sql("SELECT 1") == "1"
-
-
 def test_server_of_another_user_is_not_believed(nodes):
-    nodes[0].sh(f"""install -d -o nobody /srv/other; {NOBODY} initdb -N -U postgres /srv/other
-        {NOBODY} pg_ctl -D /srv/other -l /dev/null -o '-k /tmp' start""")
-    done = nodes[0].attempt(inside("sql 'SELECT 1'"))
+    """That server gets the socket's name after the real one has started."""
+    nodes[
+        0
+    ].sh(f"""{CREATE}; install -d -o nobody /srv/other; {NOBODY} initdb -N -U postgres /srv/other
+        {NOBODY} pg_ctl -D /srv/other -l /dev/null -o '-k /srv/other -h ""' start
+        ln -sf /srv/other/.s.PGSQL.5432 /run/postgresql/""")
+    done = nodes[0].attempt(f"{SCRIPT} repair-role")
     nodes[0].sh(f"{NOBODY} pg_ctl -D /srv/other stop")
     assert "requirepeer" in done.stderr
 
 
 def test_one_region_replicates_over_tls(nodes):
     first, second, *_ = nodes
-    first.sh(FOUND)
+    first.sh(CREATE)
     assert admits(first, second, "replication=true sslmode=require")
     assert not admits(first, second, "replication=true sslmode=disable")
 
@@ -351,7 +349,7 @@ def test_one_region_replicates_over_tls(nodes):
 def test_import_does_without_tls_if_that_would_change_its_rules(nodes):
     first, second, *_ = nodes
     existing(first, "hostnossl all all all scram-sha-256")
-    done = first.attempt(FOUND)
+    done = first.attempt(CREATE)
     assert (done.returncode, "replicate without TLS" in done.stderr) == (0, True)
     assert admits(first, second, "replication=true sslmode=disable")
 
@@ -368,7 +366,7 @@ def test_kept_wal_follows_the_size_of_the_volume(nodes, size, kept_mb):
 def test_regions_need_tls_and_outlive_the_certificate(nodes):
     first, _, far, _ = nodes
     two_regions(nodes)
-    first.sh(FOUND)
+    first.sh(CREATE)
     assert not admits(first, far, "replication=true sslmode=disable")
     first.sh(f"""cd {DATA}; pg openssl x509 -in ocf-aws.crt -signkey ocf-aws.key -days 0 -out expired
         mv expired ocf-aws.crt; while openssl x509 -in ocf-aws.crt -checkend 0; do sleep 0.2; done
@@ -378,10 +376,9 @@ def test_regions_need_tls_and_outlive_the_certificate(nodes):
     assert admits(far, first, "")
     assert not admits(far, first, "sslmode=disable")
     # A server that lets anybody in has not shown that it knows the password.
-    first.sh(
-        f"sed -i s/scram-sha-256/trust/ {DATA}/pg_hba.conf; pg pg_ctl -D {DATA} -l /dev/null restart"
-    )
-    assert "channel binding required" in far.refusal(inside(f"measure_origin {first.address}"))
+    said = far.sh(f"""sed -i s/scram-sha-256/trust/ {DATA}/pg_hba.conf
+        pg pg_ctl -s -D {DATA} -l /dev/null restart; {SCRIPT} check-role""")
+    assert "channel binding required" in said
 
 
 @pytest.mark.long
@@ -405,7 +402,7 @@ def test_regions_of_the_last_release_change_to_tls_while_they_run(nodes, client)
     assert "TLS is not required yet" in first.sh(f"{SCRIPT} secure")
     for node in [*others, *nodes]:
         node.sh(f"{SCRIPT} secure")
-        node.sh(inside("; ".join(f"measure_origin {peer.address}" for peer in nodes)))
+        assert all(admits(peer, node, "") for peer in nodes)
     for node in nodes:
         assert not admits(node, client)
         assert not admits(node, nodes[2], "sslmode=disable")

@@ -49,6 +49,7 @@ class Steps:
         # The second FACTS replaces is_disk_mounted.
         head = [step("node/plan"), functions, FACTS, step("node/disk-facts"), FACTS]
         script = "\n".join([*head, before, *map(step, names), after])
+        script = script.replace("/usr/lib/ocf/resource.d/aws/", "./")
         done = subprocess.run(
             [
                 "sh",
@@ -275,7 +276,7 @@ def test_removed_database_keeps_its_password_and_names_its_settings(steps):
     steps.write("kept/postgresql.password", "first\n")
     steps.write("password", "second\n")
     steps.write("postgresql", "#!/bin/sh\n").chmod(0o755)
-    facts = "configured='' has_own_agent='' volume=$PWD/db pg_kept=kept; require_free_port() { :; }"
+    facts = "configured='' volume=$PWD/db pg_kept=kept; require_free_port() { :; }"
     names = "node/helpers", "node/replication-facts", "node/replication"
     steps.write("postgresql.conf", settings.replace("/16", "/24"))
     assert "removed with network=10.0.0.0/16" in steps.run(facts, *names, code=1)
