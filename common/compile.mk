@@ -51,7 +51,7 @@ ACCEPTS  := $(B)/libexec/nginx-accepts
 # The checker of xml/parts, which only the build runs.
 CHECKER  := $(B)/check-parts
 CHECKER_SOURCES := $(wildcard agents/$(COMMAND)/setup/checker*.c)
-DATABASE_SOURCES := $(wildcard agents/postgresql/commands/*.c)
+DATABASE_SOURCES := $(wildcard agents/postgresql/commands/*.c agents/postgresql/checks/*.c)
 sources_of = $(filter-out $(CHECKER_SOURCES) $(DATABASE_SOURCES),$(filter agents/$1/%,$(SOURCES)))
 
 # Tests lie in tests/ beside what they test. Programs are test_*, tool_* and fuzz_*; what else is

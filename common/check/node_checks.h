@@ -3,6 +3,7 @@
 #define OCF_AWS_NODE_CHECKS_H
 
 #include "aws/client.h"
+#include "check/database.h"
 #include "check/report.h"
 
 /* The checks behind the parts of a report. Each appends its findings to `ret`. */
@@ -27,10 +28,6 @@ void system_services_check(const struct cib *c, const struct xml_node *resource,
 void script_copies_check(const struct cib *c, const struct xml_node *resource,
                          struct findings *ret);
 
-/*! \brief Check that this node has the programs which the hooks of a replicated PostgreSQL run. */
-void database_programs_check(const struct xml_node *resource, struct deadline d,
-                             struct findings *ret);
-
 /*! \brief Check that a primitive of SAP HANA has a hook for the state of its replication. */
 void hana_hook_check(const struct cib *c, const struct xml_node *resource, struct deadline d,
                      struct findings *ret);
@@ -50,19 +47,11 @@ void drbd_handler_check(const struct cib *c, const struct xml_node *resource, co
 void fencer_devices_list(const struct cib *c, const char *node, struct deadline d,
                          struct findings *ret);
 
-/*! \brief Return the host or the directory of the socket that the agent of a resource uses. */
-const char *database_host(const struct cib *c, const struct xml_node *r);
-
 /*! \brief Whether this node has the agent ocf:aws:postgresql, which is a package of its own. */
 bool database_has_own_agent(void);
 
 /*! \brief Whether database_check() knows the database of a primitive. */
 bool database_is_known(const struct cib *c, const struct xml_node *resource);
-
-/*! \brief Report a PostgreSQL whose agent uses a socket that any user could take while it is down.
- */
-void database_socket_check(const struct cib *c, const struct xml_node *resource,
-                           struct findings *ret);
 
 /*!
  * \brief Ask the database of this node about its replication, its state and its configuration

@@ -81,6 +81,19 @@ known_postgresql_is_pair(const struct cib *c, const struct xml_node *resource)
     return n == 2 && known_postgresql_agent(c, resource) == POSTGRESQL_NATIVE;
 }
 
+char *
+known_postgresql_address(const struct cib *c, const struct xml_node *resource, const char *node)
+{
+    OCF_FREE char *copy = must_have(strdup(resource_parameter(c, resource, "nodes", "")));
+
+    for (char *rest = copy, *word = nullptr; (word = strsep(&rest, " ,\t\n")) != nullptr;) {
+        if (strcasecmp(strsep(&word, "="), node) == 0 && word != nullptr) {
+            return must_have(strdup(word));
+        }
+    }
+    return nullptr;
+}
+
 bool
 known_postgresql_needs_standby(const struct cib *c, const struct xml_node *resource)
 {

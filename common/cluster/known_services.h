@@ -62,6 +62,10 @@ bool known_postgresql_is_former(const struct cib *c, const struct xml_node *reso
 /*! \brief Whether ocf:aws:postgresql replicates a primitive between exactly two nodes. */
 bool known_postgresql_is_pair(const struct cib *c, const struct xml_node *resource);
 
+/*! \brief Return the address of a node in the parameter nodes, or nullptr. Free it with free(). */
+char *known_postgresql_address(const struct cib *c, const struct xml_node *resource,
+                               const char *node);
+
 /*! \brief Whether a primitive is a PostgreSQL whose agent never lets it commit without a standby.
  */
 bool known_postgresql_needs_standby(const struct cib *c, const struct xml_node *resource);

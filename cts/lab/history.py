@@ -26,7 +26,7 @@ _SPELLING = re.compile(r"(Result of \w+ operation for \S+ on \S+: )(OK|Not runni
 _OPERATION = re.compile(r"Result of (start|stop) operation for (\S+) on (\S+): (\w+)")
 _REQUESTED = re.compile(r"Requesting local execution of (\w+) operation for (\S+) on (\S+)")
 _DISCARDED = re.compile(r"Discarding attempt to perform action (\w+) on (\S+) in state")
-# ocf:ocf-aws:pgsql says this instead of running the agent that promotes.
+# The agent postgresql refuses with these words, before it has changed anything.
 _WITHHELD = re.compile(r"Result of (promote) operation for (\S+) on .*this region may no longer be")
 # The results that undo an action. A probe says "ok" of an instance that is not promoted.
 _ON = r"operation for (?P<resource>\S+) on (?P<node>\S+):"

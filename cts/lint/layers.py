@@ -42,7 +42,8 @@ ROOMS: dict[PurePosixPath, dict[str, tuple[str, ...]]] = {
         "actions": ("rules",),
         "server": ("rules",),
         "state": ("actions", "server"),
-        "commands": ("state",),
+        "checks": ("server",),
+        "commands": ("state", "checks"),
     },
 }
 

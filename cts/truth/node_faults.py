@@ -189,8 +189,8 @@ FAULTS = (
     _standby("database-crashes", DATABASE, "kill -KILL $(listeners)"),
     _standby("replication-blocked", DATABASE, "firewall tcp sport $port drop"),
     _standby(
-        "pg-ctl-uninstalled",
+        "pg-controldata-uninstalled",
         DATABASE,
-        "for file in /usr/lib/postgresql/*/bin/pg_ctl; do cover --bind /dev/null $file; done",
+        "for file in /usr/lib/postgresql/*/bin/pg_controldata; do cover --bind /dev/null $file; done",
     ),
 )

@@ -4,21 +4,6 @@
 #include "cluster/resources.h"
 #include "verdict/rules.h"
 
-/* The list has a word NAME=ADDRESS for each node. */
-static bool
-is_listed(const char *list, const char *node)
-{
-    OCF_FREE char *copy = must_have(strdup(list));
-    char *rest = copy;
-
-    for (char *word = nullptr; (word = strsep(&rest, " ,\t\n")) != nullptr;) {
-        if (strcasecmp(strsep(&word, "="), node) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* docs/develop/replication.md says why two databases must not have a third vote. */
 static void
 check_votes(struct overview *o, const struct xml_node **nodes)
@@ -33,8 +18,9 @@ check_votes(struct overview *o, const struct xml_node **nodes)
     }
     for (size_t i = 0; nodes[i] != nullptr; i++) {
         const char *node = cib_attribute(nodes[i], "uname");
+        OCF_FREE char *address = known_postgresql_address(o->cib, db, node);
 
-        if (!is_listed(resource_parameter(o->cib, db, "nodes", ""), node)) {
+        if (address == nullptr) {
             FINDING(&o->findings, "database-third-node", "resource", "db", "added", node);
         }
     }

@@ -58,7 +58,9 @@ database_finding_applies(const struct overview *o, const char *node, const struc
     bool is_active =
         simulation_instance(o->plan.before, p->resource, is_replicated, node) != nullptr;
 
-    if (IS_ANY(f, "database-stray", "rewound-records-saved")) {
+    /* These are about files, so the database need not run. */
+    if (IS_ANY(f, "database-stray", "rewound-records-saved", "socket-unprotected",
+               "program-missing", "programs-not-checked")) {
         return !is_active || !finding_is(f, "database-stray");
     }
     if (s == nullptr || s->state != SERVICE_RUNNING) {

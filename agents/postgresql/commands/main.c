@@ -3,6 +3,7 @@
  * Prepares and repairs a replicated PostgreSQL database on a node. ocf-aws and the scripts of its
  * set-up run this program; docs/operate/postgresql.md explains the commands.
  */
+#include "checks/checks.h"
 #include "commands/cluster.h"
 #include "commands/first.h"
 #include "commands/import.h"
@@ -23,6 +24,12 @@ enum {
     FORCE = 1 << 5,  /* its only argument is --force */
 };
 
+static void
+check(struct host *h, const char *const[])
+{
+    must(h, checks_answer(&h->e));
+}
+
 static const struct command {
     const char *name;
     int least; /* arguments */
@@ -30,6 +37,9 @@ static const struct command {
     unsigned needs;
     void (*run)(struct host *h, const char *const arguments[]); /* they end with nullptr */
 } commands[] = {
+    /* For instance-health. */
+    {"check", 0, 0, 0, check},
+
     /* The set-up. */
     {"prepare", 0, 0, SETTINGS | CONVERTED | PASSWORD, command_prepare},
     {"plan", 2, 2, 0, command_plan},

@@ -62,16 +62,6 @@ role_equip(const struct server *s, const char *password, struct err *e)
         e);
 }
 
-/* Puts a backslash before some characters. */
-static void
-add_escaped(struct buf *ret, const char *text, const char *special)
-{
-    for (const char *c = text; *c != '\0'; c++) {
-        buf_adds(ret, strchr(special, *c) == nullptr ? "" : "\\");
-        buf_add(ret, c, 1);
-    }
-}
-
 static int
 ask(const struct replica *r, const char *address, const char *options, const char *query,
     struct rows **ret, struct err *e)
@@ -105,9 +95,7 @@ role_log_in(const struct replica *r, const char *address, const char *password, 
 
     buf_adds(&all, options);
     if (password != nullptr) {
-        buf_adds(&all, " password='");
-        add_escaped(&all, password, "\\'");
-        buf_adds(&all, "'");
+        sql_add_option(&all, "password", password);
     }
     return ask(r, address, buf_str(&all), "SELECT", nullptr, e);
 }
@@ -116,7 +104,10 @@ static void
 add_pgpass_line(const char *password, struct buf *ret)
 {
     buf_adds(ret, PGPASS_START);
-    add_escaped(ret, password, "\\:");
+    for (const char *c = password; *c != '\0'; c++) {
+        buf_adds(ret, *c == '\\' || *c == ':' ? "\\" : "");
+        buf_add(ret, c, 1);
+    }
 }
 
 int

@@ -25,6 +25,8 @@ static const struct way {
     const char *replication;
 } ways[] = {{"postgres", "false"}, {"postgres", "database"}, {"template1", "false"}};
 
+constexpr size_t WAYS_TO_ONE_DATABASE = 2;
+
 static void
 finish(PGconn **c)
 {
@@ -52,6 +54,12 @@ rows_get(const struct rows *rows, size_t row, size_t column)
     return row < rows_count(rows) && column < (size_t)PQnfields(r)
                ? PQgetvalue(r, (int)row, (int)column)
                : "";
+}
+
+bool
+rows_is_true(const struct rows *rows, size_t row, size_t column)
+{
+    return strcmp(rows_get(rows, row, column), "t") == 0;
 }
 
 static int
@@ -118,40 +126,24 @@ log_in(const struct server *s, const char *remote, const struct way *way, PGconn
     return PQstatus(c) == CONNECTION_OK ? 0 : fail(c, ERR_CONNECT, e);
 }
 
-static int
-ask(PGconn *c, const char *query, struct deadline d, struct rows **ret, struct err *e)
-{
-    bool is_connected = PQsendQuery(c, query) != 0;
-
-    while (is_connected && PQisBusy(c) != 0) {
-        TRY(await(c, d, POLLIN, e));
-        is_connected = PQconsumeInput(c) != 0;
-    }
-    PGresult *result = is_connected ? PQgetResult(c) : nullptr;
-
-    *ret = (struct rows *)result;
-    if (PQresultStatus(result) == PGRES_TUPLES_OK || PQresultStatus(result) == PGRES_COMMAND_OK) {
-        return 0;
-    }
-    return fail(c, ERR_REJECTED, e);
-}
-
 int
-sql_query(const struct server *s, const char *remote, const char *query, struct rows **ret,
-          struct err *e)
+sql_open(const struct server *s, const char *remote, const char *database, struct session **ret,
+         struct err *e)
 {
     AS_OWNER(s);
-    OCF_ROWS struct rows *unwanted = nullptr;
     struct err first = {};
 
-    for (const struct way *way = ways; way < ways + ARRAY_LEN(ways); way++) {
+    for (size_t i = 0; i < (database == nullptr ? ARRAY_LEN(ways) : WAYS_TO_ONE_DATABASE); i++) {
+        const struct way way = {database == nullptr ? ways[i].database : database,
+                                ways[i].replication};
         OCF_CONNECTION PGconn *c = nullptr;
         struct err why = {};
 
-        if (log_in(s, remote, way, &c, &why) == 0) {
-            return ask(c, query, s->deadline, ret == nullptr ? &unwanted : ret, e);
+        if (log_in(s, remote, &way, &c, &why) == 0) {
+            *ret = (struct session *)OCF_STEAL(c);
+            return 0;
         }
-        first = way == ways || why.code != -ERR_CONNECT ? why : first;
+        first = i == 0 || why.code != -ERR_CONNECT ? why : first;
         if (why.code != -ERR_CONNECT) {
             break;
         }
@@ -160,21 +152,84 @@ sql_query(const struct server *s, const char *remote, const char *query, struct 
     return e->code;
 }
 
+void
+sql_close(struct session **session)
+{
+    PQfinish((PGconn *)*session);
+    *session = nullptr;
+}
+
+/* `ret` gets the first result. libpq takes another query only when it has given out all. */
+static int
+receive(PGconn *c, struct deadline d, struct rows **ret, struct err *e)
+{
+    for (;;) {
+        while (PQisBusy(c) != 0) {
+            TRY(await(c, d, POLLIN, e));
+            if (PQconsumeInput(c) == 0) {
+                return fail(c, ERR_REJECTED, e);
+            }
+        }
+        PGresult *result = PQgetResult(c);
+
+        if (result == nullptr) {
+            return 0;
+        }
+        if (*ret == nullptr) {
+            *ret = (struct rows *)result;
+        } else {
+            PQclear(result);
+        }
+    }
+}
+
+int
+sql_ask(struct session *session, const char *query, struct deadline d, struct rows **ret,
+        struct err *e)
+{
+    PGconn *c = (PGconn *)session;
+    OCF_ROWS struct rows *rows = nullptr;
+
+    TRY(PQsendQuery(c, query) == 0 ? fail(c, ERR_REJECTED, e) : receive(c, d, &rows, e));
+    const ExecStatusType status = PQresultStatus((PGresult *)rows);
+
+    if (ret != nullptr) {
+        *ret = OCF_STEAL(rows);
+    }
+    return status == PGRES_TUPLES_OK || status == PGRES_COMMAND_OK ? 0 : fail(c, ERR_REJECTED, e);
+}
+
+int
+sql_query(const struct server *s, const char *remote, const char *query, struct rows **ret,
+          struct err *e)
+{
+    OCF_SESSION struct session *session = nullptr;
+
+    TRY(sql_open(s, remote, nullptr, &session, e));
+    return sql_ask(session, query, s->deadline, ret, e);
+}
+
 int
 sql_run(const struct server *s, const char *const statements[], struct err *e)
 {
-    AS_OWNER(s);
-    OCF_CONNECTION PGconn *c = nullptr;
+    OCF_SESSION struct session *session = nullptr;
 
-    TRY(log_in(s, nullptr, &ways[0], &c, e));
+    TRY(sql_open(s, nullptr, ways[0].database, &session, e));
     for (size_t i = 0; statements[i] != nullptr; i++) {
-        OCF_ROWS struct rows *rows = nullptr;
-
-        TRY(ask(c, statements[i], s->deadline, &rows, e));
-        /* libpq takes the next statement only when it has said that no result is left. */
-        PQclear(PQgetResult(c));
+        TRY(sql_ask(session, statements[i], s->deadline, nullptr, e));
     }
     return 0;
+}
+
+void
+sql_add_option(struct buf *conninfo, const char *name, const char *value)
+{
+    BUF_CAT(conninfo, " ", name, "='");
+    for (const char *c = value; *c != '\0'; c++) {
+        buf_adds(conninfo, *c == '\\' || *c == '\'' ? "\\" : "");
+        buf_add(conninfo, c, 1);
+    }
+    buf_adds(conninfo, "'");
 }
 
 int

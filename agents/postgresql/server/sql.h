@@ -17,6 +17,8 @@ size_t rows_count(const struct rows *rows);
 /*! \brief Return a value as text; "" for NULL or a row that does not exist. */
 const char *rows_get(const struct rows *rows, size_t row, size_t column);
 
+bool rows_is_true(const struct rows *rows, size_t row, size_t column);
+
 /*!
  * \brief Run a query that may be repeated
  *
@@ -28,6 +30,23 @@ const char *rows_get(const struct rows *rows, size_t row, size_t column);
  */
 int sql_query(const struct server *s, const char *remote, const char *query, struct rows **ret,
               struct err *e) OCF_MUST_CHECK;
+
+struct session;
+
+#define OCF_SESSION OCF_CLEANUP(sql_close)
+
+/*! \brief Log in as sql_query() does, to a database of this name unless that is nullptr. */
+int sql_open(const struct server *s, const char *remote, const char *database, struct session **ret,
+             struct err *e) OCF_MUST_CHECK;
+
+/*! \brief Run one statement. \p ret may be nullptr. After a timeout the session is of no use. */
+int sql_ask(struct session *session, const char *query, struct deadline d, struct rows **ret,
+            struct err *e) OCF_MUST_CHECK;
+
+void sql_close(struct session **session);
+
+/*! \brief Append an option with any value to a connection string. */
+void sql_add_option(struct buf *conninfo, const char *name, const char *value);
 
 /*! \brief Run statements, up to nullptr, in one session with the database postgres of this node. */
 int sql_run(const struct server *s, const char *const statements[], struct err *e) OCF_MUST_CHECK;

@@ -147,8 +147,8 @@ record(const struct server *s, const char *path, const char *former, const char 
     }
 }
 
-int
-volumes_review(const struct replica *r, enum volume_state *ret, struct err *e)
+static int
+compare(const struct replica *r, bool records, enum volume_state *ret, struct err *e)
 {
     const struct server *s = r->server;
     OCF_BUF struct buf recorded = BUF_INIT(SMALL_FILE_MAX);
@@ -166,12 +166,26 @@ volumes_review(const struct replica *r, enum volume_state *ret, struct err *e)
         *ret = VOLUMES_TORN;
     } else {
         *ret = VOLUMES_OWN;
+    }
+    if (records && *ret == VOLUMES_OWN) {
         buf_adds(&recorded, "\n");
         buf_adds(&present, present.len > 0 ? "\n" : "");
         record(s, VOLUMES(r), buf_str(&recorded), buf_str(&present));
         record(s, TABLESPACES(r), buf_str(&recorded_spaces) + 1, buf_str(&present_spaces));
     }
     return 0;
+}
+
+int
+volumes_compare(const struct replica *r, enum volume_state *ret, struct err *e)
+{
+    return compare(r, false, ret, e);
+}
+
+int
+volumes_review(const struct replica *r, enum volume_state *ret, struct err *e)
+{
+    return compare(r, true, ret, e);
 }
 
 int

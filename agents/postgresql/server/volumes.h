@@ -9,7 +9,10 @@
  * shows as the serial number of the device. Xen shows none.
  */
 
-/*! \brief Compare the ids with the recorded ones, and record those of volumes that were added. */
+/*! \brief Compare the ids with the recorded ones. */
+int volumes_compare(const struct replica *r, enum volume_state *ret, struct err *e) OCF_MUST_CHECK;
+
+/*! \brief Compare them, and record those of volumes that were added. */
 int volumes_review(const struct replica *r, enum volume_state *ret, struct err *e) OCF_MUST_CHECK;
 
 /*! \brief Record the present volumes as those on which the data is intact. */

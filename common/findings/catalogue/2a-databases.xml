@@ -19,8 +19,8 @@
   <finding id="database-not-asked" scope="resource" severity="unknown" clients="unknown">
     <cause>it is not known whether commits wait: {error}</cause>
     <cause-ja>コミットが待たされているかどうかを確認できません: {error}</cause-ja>
-    <remedy>the user of the resource must be able to run psql on the active node without a password</remedy>
-    <remedy-ja>リソースのユーザーが、稼働系でパスワードなしに psql を実行できるようにする</remedy-ja>
+    <remedy>the active node needs the package ocf-aws-postgresql, and the user of the resource must be able to log in there without a password</remedy>
+    <remedy-ja>稼働系にパッケージ ocf-aws-postgresql をインストールし、リソースのユーザーがパスワードなしにログインできるようにする</remedy-ja>
   </finding>
   <finding id="database-waits" scope="node" severity="warning">
     <cause>the database of {node} is not promoted or not started: {text}</cause>
@@ -179,7 +179,7 @@
     <remedy-ja>稼働系のデータベースで ALTER {owner} RESET synchronous_commit を実行し、クライアントを再接続させる</remedy-ja>
     <page>operate/postgresql.md#changing-settings</page>
   </finding>
-  <finding id="standby-names-overridden" scope="resource" severity="error">
+  <finding id="standby-names-overridden" scope="resource" severity="error" failover="impossible">
     <cause>a failover can lose acknowledged commits of {resource}, because synchronous_standby_names was set by hand on {database}</cause>
     <cause-ja>{database} で synchronous_standby_names が手動で設定されているため、フェイルオーバーで {resource} の確定済みのコミットが失われるおそれがあります</cause-ja>
     <remedy>there, run ALTER SYSTEM RESET synchronous_standby_names, or undo the edit of the file, and reload</remedy>
@@ -366,7 +366,7 @@
   <finding id="database-not-checked" scope="resource" severity="note">
     <cause>settings, connections and free space of {resource} on {database} are not checked: {error}</cause>
     <cause-ja>{database} の {resource} の設定、接続数、空き容量は確認されていません: {error}</cause-ja>
-    <remedy>the user of the resource must be able to run psql there without a password; a standby also refuses this until it is open for queries</remedy>
-    <remedy-ja>リソースのユーザーが、そのノードでパスワードなしに psql を実行できるようにする。待機系は、参照を受け付けるまでは確認できない</remedy-ja>
+    <remedy>that node needs the package ocf-aws-postgresql, and the user of the resource must be able to log in there without a password; a standby also refuses this until it is open for queries</remedy>
+    <remedy-ja>そのノードにパッケージ ocf-aws-postgresql をインストールし、リソースのユーザーがパスワードなしにログインできるようにする。待機系は、参照を受け付けるまでは確認できない</remedy-ja>
   </finding>
 </findings>

@@ -274,8 +274,8 @@
   <finding id="program-missing" scope="resource" severity="error" failover="impossible">
     <cause>{resource} needs {program}, which this node lacks</cause>
     <cause-ja>{resource} に必要な {program} が、このノードにありません</cause-ja>
-    <remedy>install its package; on Red Hat, pg_waldump is in the package contrib of PostgreSQL</remedy>
-    <remedy-ja>そのパッケージをインストールする。Red Hat では、pg_waldump は PostgreSQL の contrib パッケージに含まれる</remedy-ja>
+    <remedy>install its package</remedy>
+    <remedy-ja>そのパッケージをインストールする</remedy-ja>
   </finding>
   <finding id="programs-not-checked" scope="resource" severity="unknown">
     <cause>it is not known whether this node has the programs that {resource} needs: {error}</cause>

@@ -155,7 +155,7 @@ EDITS = [
     ("standby", CONF, "listen_addresses = localhost", "database-would-close", "yes"),
     ("standby", CONF, "recovery_min_apply_delay = 1ms", "standby-replay-delayed", "yes"),
     ("active", CONF, "synchronous_commit = local", "commits-unsafe", "yes"),
-    ("standby", CONF, "synchronous_standby_names = '*'", "standby-names-overridden", "yes"),
+    ("standby", CONF, "synchronous_standby_names = '*'", "standby-names-overridden", "no"),
     ("all", AUTO, "restore_command = 'cp /mnt/%f %p'", "restore-command-unlimited", "yes"),
     ("all", AUTO, "restore_command = 'timeout 2 cp /mnt/%f %p'", None, "yes"),
     ("all", CONF, "fsync = off", "commits-unsafe", "yes"),
@@ -167,7 +167,9 @@ EDITS = [
 def test_asynchronous_replication_is_not_green(lab: Lab) -> None:
     for file in (AUTO, CONF):
         with loaded(lab, roles(lab)[:1], file, "synchronous_standby_names = ''"):
-            assert "standby-names-overridden" in check(lab).problems
+            now = check(lab)
+        assert "standby-names-overridden" in now.problems
+        assert now.services[CLONE]["failover"] == "no"
 
 
 def test_asynchronous_defaults_are_not_green(lab: Lab) -> None:
@@ -236,7 +238,7 @@ def test_password_of_the_replication_is_replaced(lab: Lab) -> None:
 
 
 def test_missing_program_is_reported(lab: Lab) -> None:
-    standby, program = roles(lab)[1], f"{postgresql_version.programs()}/pg_waldump"
+    standby, program = roles(lab)[1], f"{postgresql_version.programs()}/pg_rewind"
     lab.exec(standby, "mount", "--bind", "/dev/null", program)
     try:
         now = check(lab)

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * List the configuration of this node's PostgreSQL, as database.h describes. Passwords may be in
- * commands, in options of pg_hba.conf and in its error messages, so none of these leaves the query.
+ * List the configuration of this node's PostgreSQL, as check/database.h describes. Passwords may be
+ * in commands, in options of pg_hba.conf and in its error messages, so none of these leaves the
+ * query.
  */
-#include "check/database.h"
-#include "cluster/resources.h"
+#include "checks/subject.h"
 
 #include <errno.h>
 #include <ifaddrs.h>
@@ -21,21 +21,21 @@
  * pg_file_settings also has an error for a valid value that needs a restart. Reading that view sets
  * pending_restart for this connection, which tells the two apart.
  */
+static const char reading_query[] = "SELECT FROM pg_file_settings WHERE seqno < 0";
 static const char errors_query[] =
-    "SELECT FROM pg_file_settings WHERE seqno < 0; " FILES
-    "SELECT 'error', coalesce(sourcefile || ':' || sourceline, current_setting('config_file')) "
-    "FROM pg_file_settings f WHERE error NOT LIKE '%without restarting%' AND NOT EXISTS "
-    "(SELECT FROM pg_settings s WHERE lower(s.name) = lower(f.name) AND pending_restart) "
-    "UNION SELECT 'error', coalesce(to_jsonb(r) ->> 'file_name', current_setting('hba_file')) "
-    "|| ':' || line_number FROM pg_hba_file_rules r WHERE error IS NOT NULL OR type IS NULL "
-    "UNION SELECT 'error', current_setting('hba_file') "
-    "WHERE NOT EXISTS (SELECT FROM pg_hba_file_rules) "
-    "UNION SELECT 'error', coalesce(named.place, tls.place) "
-    "FROM file tls, pg_settings s LEFT JOIN file named ON named.key = s.name "
-    "WHERE tls.key = 'ssl' AND tls.entry ~* '^(on|t|y|1)' "
-    "AND s.name IN ('ssl_cert_file', 'ssl_key_file') "
-    "AND (pg_stat_file(coalesce(named.entry, s.boot_val), true)).size IS NULL "
-    "ORDER BY 2 LIMIT 5 ";
+    FILES "SELECT coalesce(sourcefile || ':' || sourceline, current_setting('config_file')) "
+          "FROM pg_file_settings f WHERE error NOT LIKE '%without restarting%' AND NOT EXISTS "
+          "(SELECT FROM pg_settings s WHERE lower(s.name) = lower(f.name) AND pending_restart) "
+          "UNION SELECT coalesce(to_jsonb(r) ->> 'file_name', current_setting('hba_file')) "
+          "|| ':' || line_number FROM pg_hba_file_rules r WHERE error IS NOT NULL OR type IS NULL "
+          "UNION SELECT current_setting('hba_file') "
+          "WHERE NOT EXISTS (SELECT FROM pg_hba_file_rules) "
+          "UNION SELECT coalesce(named.place, tls.place) "
+          "FROM file tls, pg_settings s LEFT JOIN file named ON named.key = s.name "
+          "WHERE tls.key = 'ssl' AND tls.entry ~* '^(on|t|y|1)' "
+          "AND s.name IN ('ssl_cert_file', 'ssl_key_file') "
+          "AND (pg_stat_file(coalesce(named.entry, s.boot_val), true)).size IS NULL "
+          "ORDER BY 1 LIMIT 5 ";
 
 /* These belong to a role or to a node. */
 #define OWN_SETTINGS                                                                               \
@@ -51,7 +51,7 @@ static const char errors_query[] =
 #define ALWAYS_LISTED DATABASE_LIMITS "|listen_addresses|port"
 
 static const char settings_query[] = FILES
-    "SELECT 'setting', name, CASE WHEN name !~ '^(" ALWAYS_LISTED ")$' "
+    "SELECT name, CASE WHEN name !~ '^(" ALWAYS_LISTED ")$' "
     "AND setting IS NOT DISTINCT FROM boot_val THEN '' "
     "WHEN is_public THEN current_setting(name) ELSE '****' END, "
     "CASE WHEN context <> 'postmaster' OR NOT is_public THEN '' "
@@ -86,7 +86,7 @@ static const char rules_query[] =
     "FROM current_setting('ident_file') path, regexp_split_to_table(encode( "
     "pg_read_binary_file(path, 0, 1000000, true), 'escape'), chr(10)) WITH ORDINALITY i(t, line), "
     "btrim(regexp_replace(t, '#.*|[[:space:]]+', ' ', 'g')) words WHERE words <> '') "
-    "SELECT 'rule', (array_agg(regexp_replace(path, '.*/', '') || ':' || line ORDER BY n))[1], "
+    "SELECT (array_agg(regexp_replace(path, '.*/', '') || ':' || line ORDER BY n))[1], "
     "to_hex(hashtext(string_agg(words, ',' ORDER BY n))), min(type), min(method), "
     "CASE count(*) WHEN 1 THEN min(host) END "
     "FROM (SELECT *, least(row_number() OVER (ORDER BY n), 101) AS entry FROM rule) r "
@@ -97,45 +97,35 @@ static const char times_query[] =
     "file AS (SELECT path, true AS is_access FROM access "
     "UNION SELECT sourcefile, false FROM pg_file_settings "
     "UNION VALUES (current_setting('config_file'), false), ('postgresql.auto.conf', false)) "
-    "SELECT 'times', floor(extract(epoch FROM greatest(max(modification), pg_conf_load_time()))), "
+    "SELECT 'changed', floor(extract(epoch FROM greatest(max(modification), "
+    "pg_conf_load_time()))), "
     "floor(extract(epoch FROM max(modification) FILTER (WHERE is_access))), "
     "floor(extract(epoch FROM pg_conf_load_time())) "
     "FROM file, pg_stat_file(path, true) WHERE modification <= now() ";
 
-static void
-add_row(const struct database *db, const char *const row[DATABASE_COLUMNS], struct findings *ret)
-{
-    const char *id = resource_id(db->resource);
-
-    if (strcmp(row[0], "error") == 0) {
-        FINDING(ret, "database-file-wrong", "resource", id, "database", db->node, "place", row[1]);
-    } else if (strcmp(row[0], "setting") == 0) {
-        FINDING(ret, "fact", "kind", "database-setting", "name", row[1], "value", row[2],
-                "resource", id, "next", row[3]);
-    } else if (strcmp(row[0], "rule") == 0) {
-        FINDING(ret, "fact", "kind", "database-rule", "name", row[1], "value", row[2], "resource",
-                id, "type", row[3], "method", row[4], "host", row[5]);
-    } else if (strcmp(row[0], "times") == 0) {
-        FINDING(ret, "fact", "kind", "database-times", "name", "changed", "value", row[1],
-                "resource", id, "edited", row[2], "loaded", row[3]);
-    }
-}
-
+/* Each row has the name and the value of a fact, and then the values in `more`. */
 static int
-add_rows(const struct database *db, const char *query, struct findings *ret, struct err *e)
+add_facts(const struct subject *db, const char *kind, const char *query, const char *const more[],
+          struct findings *ret, struct err *e)
 {
-    OCF_BUF struct buf answer = BUF_INIT(CIB_OUTPUT_MAX);
-    const char *row[DATABASE_COLUMNS];
+    OCF_ROWS struct rows *rows = nullptr;
 
-    TRY(database_query(db->cib, db->resource, query, db->deadline, &answer, e));
-    for (char *rest = answer.data; database_next_row(&rest, row);) {
-        add_row(db, row, ret);
+    TRY(subject_ask(db, query, &rows, e));
+    for (size_t row = 0; row < rows_count(rows); row++) {
+        struct finding *f = FINDING(ret, "fact", "kind", kind, "name", rows_get(rows, row, 0),
+                                    "value", rows_get(rows, row, 1), "resource", db->id);
+
+        for (size_t i = 0; more[i] != nullptr; i++) {
+            finding_set(f, more[i], rows_get(rows, row, 2 + i));
+        }
     }
     return 0;
 }
 
+#define MORE(...) ((const char *const[]){__VA_ARGS__, nullptr})
+
 static int
-add_addresses(const struct database *db, struct findings *ret, struct err *e)
+add_addresses(const struct subject *db, struct findings *ret, struct err *e)
 {
     struct ifaddrs *all = nullptr;
 
@@ -154,55 +144,30 @@ add_addresses(const struct database *db, struct findings *ret, struct err *e)
                         text, sizeof(text), nullptr, 0, NI_NUMERICHOST) == 0 &&
             strchr(text, '%') == nullptr) {
             FINDING(ret, "fact", "kind", "database-address", "name", text, "value", "", "resource",
-                    resource_id(db->resource));
+                    db->id);
         }
     }
     freeifaddrs(all);
     return 0;
 }
 
-/* The times come last, so that they are not older than an edit which the other queries have seen.
- */
-static int
-list(const struct database *db, struct findings *ret, struct err *e)
+/* The times come last, so they are not older than an edit that the other queries have seen. */
+int
+check_configuration(const struct subject *db, struct findings *ret, struct err *e)
 {
-    TRY(add_rows(db, errors_query, ret, e));
-    TRY(add_rows(db, settings_query, ret, e));
-    if (!resource_is_promotable(db->resource)) {
+    OCF_ROWS struct rows *errors = nullptr;
+
+    TRY(subject_ask(db, reading_query, nullptr, e));
+    TRY(subject_ask(db, errors_query, &errors, e));
+    for (size_t row = 0; row < rows_count(errors); row++) {
+        FINDING(ret, "database-file-wrong", "resource", db->id, "database", db->node, "place",
+                rows_get(errors, row, 0));
+    }
+    TRY(add_facts(db, "database-setting", settings_query, MORE("next"), ret, e));
+    if (!db->is_replicated) {
         return 0;
     }
-    TRY(add_rows(db, rules_query, ret, e));
+    TRY(add_facts(db, "database-rule", rules_query, MORE("type", "method", "host"), ret, e));
     TRY(add_addresses(db, ret, e));
-    return add_rows(db, times_query, ret, e);
-}
-
-void
-database_facts_list(const struct database *db, struct findings *ret)
-{
-    struct err e = {};
-
-    if (list(db, ret, &e) < 0) {
-        FINDING(ret, "database-files-unread", "resource", resource_id(db->resource), "database",
-                db->node, "error", e.text);
-    }
-}
-
-bool
-database_is_fact(const struct finding *f, const char *kind)
-{
-    return finding_is(f, "fact") && strcmp(finding_get(f, "kind"), kind) == 0;
-}
-
-const struct finding *
-database_fact(const struct findings *facts, const char *kind, const char *name)
-{
-    for (size_t i = 0; i < facts->n; i++) {
-        const struct finding *f = &facts->items[i];
-
-        if (database_is_fact(f, kind) &&
-            (name == nullptr || strcmp(finding_get(f, "name"), name) == 0)) {
-            return f;
-        }
-    }
-    return nullptr;
+    return add_facts(db, "database-times", times_query, MORE("edited", "loaded"), ret, e);
 }
