@@ -136,6 +136,10 @@ work(struct operation *op)
     STEP(find_data(op, &data));
     bool links_socket = is_verb(op, "repair") && data.port != nullptr;
 
+    if ((data.is_database || links_socket) && access(parts_find_program("postgresql"), X_OK) < 0) {
+        return GIVE_UP(op, "install the package ocf-aws-postgresql on this node",
+                       "このノードにパッケージ ocf-aws-postgresql をインストールしてください");
+    }
     STEP(is_verb(op, "release") && force == nullptr ? require_aws(op, &data) : STATUS_OK);
     if (data.is_database) {
         return RUN(op, &data, "postgresql", op->verb, force);
@@ -175,7 +179,7 @@ work(struct operation *op)
                                          .options = (taken),                                       \
                                          .run = run_##id}
 
-DATA_COMMAND(rejoin, "rejoin", 0, "make the data of this node a standby again",
+DATA_COMMAND(rejoin, "rejoin", TAKES(YES), "make the data of this node a standby again",
              "このノードのデータを待機系に戻す");
 DATA_COMMAND(discard, "discard", TAKES(YES),
              "erase the data of this node, and copy that of the active one",

@@ -15,8 +15,8 @@
  *
  * It is then run again with that word in OCF_AWS_GRANTED, and checks everything anew. So nothing is
  * locked while the operator thinks. The word "changed" precedes its first change.
- * agents/drbd/dialogue.sh is the other side. OCF_AWS_LANGUAGE, "en" or "ja", chooses
- * the texts of say.sh.
+ * agents/postgresql/commands/talk.c and agents/drbd/dialogue.sh are the other side.
+ * OCF_AWS_LANGUAGE, "en" or "ja", chooses their texts.
  */
 
 /*! \brief Run a program until it needs nothing more, and show its output. */

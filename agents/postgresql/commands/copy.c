@@ -5,6 +5,7 @@
 #include "base/parse.h"
 #include "base/text.h"
 #include "commands/directory.h"
+#include "commands/own_files.h"
 #include "commands/run.h"
 #include "server/rewind.h"
 #include "server/sql.h"
@@ -424,6 +425,7 @@ copy_replace(struct host *h, const char *address, void (*retire)(struct host *h,
     retire(h, true);
     host_use_data(h, incomplete);
     adopt(h, &o);
+    record_prepared(h);
     host_use_data(h, data);
     directory_finish(h, data);
     directory_restore_labels(h);

@@ -11,6 +11,7 @@
 #include "commands/repair_role.h"
 #include "commands/resume.h"
 #include "commands/secure.h"
+#include "commands/standby.h"
 
 #include <stdio.h>
 
@@ -55,6 +56,9 @@ static const struct command {
     {"missing-programs", 0, 0, SETTINGS, command_missing_programs},
 
     /* Repairs. */
+    {"rejoin", 0, 0, SETTINGS | CONVERTED | PASSWORD, standby_rejoin},
+    {"discard", 0, 0, SETTINGS | CONVERTED | PASSWORD, standby_discard},
+    {"standby", 1, 1, SETTINGS | CONVERTED | PASSWORD | MEMBER, standby_copy_from},
     {"resume", 0, 1, SETTINGS | CONVERTED | MEMBER | FORCE, resume},
 
     /* Upgrades. */

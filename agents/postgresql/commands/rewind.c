@@ -81,13 +81,24 @@ save_data(struct node *n, size_t member, struct position)
 static int
 rewind_data(struct node *n, size_t member)
 {
+    const struct world *w = world_of(n);
+
     SAY("rewinding the database", "データベースを巻き戻しています");
-    if (real_effects.rewind(n, member) < 0) {
-        FAIL("%s\nIf this persists, save %s and any tablespaces, and run: %s",
-             "%s\n解消しない場合は、%s とテーブル空間を退避してから実行してください: %s",
-             n->e->text, world_of(n)->server.data, verb("discard"));
+    if (real_effects.rewind(n, member) == 0) {
+        return 0;
     }
-    return 0;
+    /* pg_rewind cannot use the connections that are kept for replication. */
+    if (strstr(n->e->text, "connection to server ") != nullptr &&
+        !replica_is_unusable(&w->replica)) {
+        FAIL("%s\nThe data is not rewound. If the active database has no free connection, end some "
+             "of its sessions. Then run: %s",
+             "%s\n巻き戻していません。稼働系に空き接続がない場合はセッションをいくつか終了し、次を"
+             "実行してください: %s",
+             n->e->text, verb("rejoin"));
+    }
+    FAIL("%s\nIf this persists, save %s and any tablespaces, and run: %s",
+         "%s\n解消しない場合は、%s とテーブル空間を退避してから実行してください: %s", n->e->text,
+         w->server.data, verb("discard"));
 }
 
 /* --- the repair --- */

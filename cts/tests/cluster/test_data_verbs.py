@@ -1,30 +1,49 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """`ocf-aws rejoin` and `discard` for PostgreSQL, while a client writes."""
 
+import contextlib
+
 import pytest
 from harness import status
 from harness.lab_names import lab_name
 from harness.postgresql_alone import Node
-from harness.replicated_postgresql import load, prepare, three_zones, wait_healthy, writing
+from harness.replicated_postgresql import (
+    SCRIPT,
+    SETTLE_S,
+    active_node,
+    load,
+    prepare,
+    stalled,
+    three_zones,
+    wait_healthy,
+    wait_reason,
+    writing,
+)
 from lab.state import until
 
 pytestmark = pytest.mark.long
 
 # The command and its program die when the old data is gone, and the new data is not in its place.
 KILLED = r"""mkdir -p /srv/bin
-cat >/srv/bin/mv <<'END'
+cat >/srv/bin/sync <<'END'
 #!/bin/sh
-/bin/mv "$@" || exit
-case $* in *discarded) kill -KILL $PPID $(ps -o ppid= $PPID) ;; esac
+/bin/sync "$@" || exit
+[ ! -e /srv/postgresql.ocf-aws-discarded ] || kill -KILL $PPID $(ps -o ppid= $PPID)
 END
 chmod -R 755 /srv/bin
 PATH=/srv/bin:$PATH ocf-aws discard db --yes
 """
+# The directories keep their file system, and the one above them gets a small one.
+NO_ROOM_BESIDE = """mkdir /run/whole; mount --bind /srv /run/whole; mount --make-private /run/whole
+mount -t tmpfs -o size=32m,mode=755 small /srv
+for d in $(ls /run/whole | grep -xE 'postgresql(-node|-state)?'); do
+    mkdir /srv/$d; mount --bind /run/whole/$d /srv/$d
+done"""
 
 
 @pytest.fixture(scope="module", params=[2, 3])
 def cluster(request, agents, tmp_path_factory):
-    # The agent pgsql writes these names in lower case.
+    # PostgreSQL and Pacemaker ignore the case of these names in some places, and not in others.
     options = {"agents": agents, "node_names": ["DB1", "DB2", "DB3"][: request.param]}
     with three_zones(lab_name(f"pgverbs{request.param}"), request.param, **options) as lab:
         prepare(lab)
@@ -58,6 +77,51 @@ def test_standby_is_restarted_but_not_erased_unasked(nodes):
     standby.sh("rm /srv/postgresql/mine")
 
 
+def test_rewind_saves_the_wal_that_it_removes_or_asks(nodes):
+    former, *standbys = nodes
+    lab, saved = former.lab, "/srv/postgresql-wal-before-rewind-*"
+    with contextlib.ExitStack() as stalls:
+        for standby in standbys:
+            stalls.enter_context(stalled(lab, standby.name))
+        former.sql("CREATE TABLE only_here ()")
+        former.sh(f"pcs node standby {former.name} --wait")
+    until(lambda: active_node(lab), SETTLE_S, "a promotion", 1)
+    has_table = "grep -qr only_here /srv/postgresql/pg_wal"
+    former.sh(f"{NO_ROOM_BESIDE}\npcs node unstandby {former.name}")
+    wait_reason(lab, former.name, "ocf-aws rejoin")
+    asked = former.attempt("ocf-aws rejoin db </dev/null 2>&1")
+    assert asked.returncode != 0 and "there is no room" in asked.stdout
+    former.sh(has_table)
+    if len(standbys) == 1:
+        assert "replicates from" in former.sh("ocf-aws rejoin db --yes")
+        former.sh(f"test ! -e {saved}")
+    else:
+        said = former.sh(f"mount -o remount,size=1g /srv; {SCRIPT} rejoin")
+        assert "replicates from" in said and former.sh(f"ls -d {saved}") in said
+        former.sh(f"grep -q only_here {saved}/*")
+    assert former.sql("SELECT to_regclass('only_here')") == ""
+    former.sh(f"""pcs node standby {former.name} --wait; umount -R /srv; umount -l /run/whole
+        pcs node unstandby {former.name}""")
+    wait_healthy(lab)
+    former.sh(f"ocf-aws switchover db --to {former.name}")
+
+
+def test_standby_that_has_missed_too_much_is_told_to_copy(nodes):
+    active, standby, *_ = nodes
+    standby.sh("systemctl stop pacemaker corosync")
+    active.sh(
+        "pg psql -h /tmp -c 'ALTER SYSTEM SET wal_keep_size = 0' -c 'SELECT pg_reload_conf()'"
+    )
+    for _ in range(2):
+        active.write_segments(2)
+        active.sh("pg psql -h /tmp -c CHECKPOINT")
+    active.sh("pg psql -h /tmp -c 'ALTER SYSTEM RESET wal_keep_size' -c 'SELECT pg_reload_conf()'")
+    assert "no longer has the WAL" in standby.refusal("ocf-aws rejoin db")
+    standby.sh("touch /srv/postgresql/mine")
+    assert "start the cluster" in standby.sh("ocf-aws discard db --yes")
+    standby.sh("test ! -e /srv/postgresql/mine; systemctl start corosync pacemaker")
+
+
 def test_half_made_copy_stays_stopped_when_the_ban_expires(nodes):
     active, standby, *others = nodes
     standby.refusal(KILLED)
@@ -68,13 +132,6 @@ def test_half_made_copy_stays_stopped_when_the_ban_expires(nodes):
     active.sh(f"crm_resource --refresh --resource db --node {standby.name}; crm_resource --wait")
     assert active.lab.cluster().find(f".//failure[@node='{standby.name}'][@task='start']") is None
     standby.sh(status.ask(active.lab, active.name).finding("database-unfinished")["command"])
-
-
-def test_copy_is_made_while_the_cluster_is_stopped_on_the_node(nodes):
-    standby = nodes[1]
-    standby.sh("systemctl stop pacemaker corosync; touch /srv/postgresql/mine")
-    assert "start the cluster" in standby.sh("ocf-aws discard db --yes")
-    standby.sh("test ! -e /srv/postgresql/mine; systemctl start corosync pacemaker")
 
 
 def test_volume_that_is_not_mounted_gets_no_copy_unasked(nodes):

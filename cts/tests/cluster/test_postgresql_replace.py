@@ -1,25 +1,38 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""How `discard` and `standby` give a node a new copy of a database that has a tablespace."""
+"""How `discard` and `standby` give a node a new copy of a database that has a tablespace.
+
+The cluster is stopped, so the node has only its saved configuration.
+"""
 
 import itertools
 
 import pytest
 from harness.lab_names import lab_name
-from harness.postgresql_alone import CREATE, Node, inside
-from harness.replicated_postgresql import SCRIPT, configure
+from harness.multi_region import SCENARIOS
+from harness.postgresql_alone import CREATE, Node
+from harness.replicated_postgresql import SCRIPT, SETTINGS, SETTLE_S, configure, install_text
 from lab.handle import Lab
+from lab.state import until
 
 VOLUME, SPACE = "/srv/volume", "/srv/a b=c"
 DATA = f"{VOLUME}/postgresql"
-REPLACE = "in_cluster=$(whether cluster_runs); replace_data 10.0.2.10"
+REPLACE = "ocf-aws discard db --yes"
+SAVED_CIB = "/var/lib/pacemaker/cib/cib.xml"
 DIGEST = f"find {DATA} '{SPACE}'/PG_* /srv/postgresql-state -type f -exec cksum {{}} + | sort"
-# Ends the program before the step with the number $last.
-INTERRUPT = """
-count() { steps=$((${steps-0} + 1)); [ "$steps" != "$last" ] || exit 99; }
-mv() { count; command mv "$@"; }
-rm() { count; command rm "$@"; }
-runuser() { case $* in *" mv "* | *" ln "* | *" rm "* | *basebackup*) count ;; esac; command runuser "$@"; }
-"""
+# Runs the commands $before ahead of each program that changes the data or writes it to the disk.
+WATCHED = r"""mkdir -p /run/bin; : >/run/steps
+for name in setpriv sync rm; do cat >/run/bin/$name <<END
+#!/bin/sh
+case "\$(id -u) $name \$*" in
+"0 setpriv "*" mv "* | "0 setpriv "*" ln "* | "0 setpriv "*" rm "* | *basebackup* | "0 sync"* | "0 rm"*)
+    echo >>/run/steps
+    $before
+esac
+exec /usr/bin/$name "\$@"
+END
+done
+chmod -R 755 /run/bin
+PATH=/run/bin:$PATH """
 
 
 @pytest.fixture(scope="module")
@@ -30,7 +43,7 @@ def source(agents):
         configure(lab, "n1")
         node.sh(CREATE)
         node.sh(f"""install -d -o postgres '{SPACE}'
-            pg psql -h /tmp -c "CREATE TABLESPACE far LOCATION '{SPACE}'" """)
+            pg env PGOPTIONS=--synchronous_commit=local psql -h /tmp -c "CREATE TABLESPACE far LOCATION '{SPACE}'" """)
         node.sql("CREATE TABLE t (age text) TABLESPACE far; INSERT INTO t VALUES ('')")
         yield node
 
@@ -41,6 +54,8 @@ def node(source):
     node = Node(source.lab, "n2")
     node.reset()
     configure(node.lab, "n2", data=DATA)
+    text = (SCENARIOS / "postgresql-two-nodes.xml").read_text()
+    install_text(node.lab, "n2", SAVED_CIB, "600", text)
     source.sql("UPDATE t SET age = 'old'")
     node.sh(f"""install -d -o postgres {VOLUME} '{SPACE}'; mount -t tmpfs -o size=400M,mode=755 none {VOLUME}
         {SCRIPT} standby {source.address}""")
@@ -62,16 +77,15 @@ def assert_replaced(node):
 @pytest.mark.parametrize(("size", "erases_first"), [("400M", False), ("110M", True)])
 def test_data_is_erased_first_only_without_room(node, size, erases_first):
     node.sh(f"mount -o remount,size={size} {VOLUME}")
-    assert ("erased before the copy" in node.sh(inside(REPLACE))) == erases_first
+    assert ("erased before the copy" in node.sh(REPLACE)) == erases_first
     assert_replaced(node)
 
 
 @pytest.mark.parametrize(
     ("change", "message"),
     [
-        ("pg truncate -s 0 /srv/postgresql-node/pgpass", "on 10.0.2.10 cannot be read"),
+        ("pg truncate -s 0 /srv/postgresql-node/pgpass", "No active database answers"),
         (f"mount -o remount,size=70M {VOLUME}", f"Enlarge the volume: {VOLUME} lacks"),
-        (f"mount --bind {DATA} {DATA}", "is a mount point, which"),
         (f"mount --bind {DATA}/pg_wal {DATA}/pg_wal", "is a mount point inside"),
         (f"chown root '{SPACE}'", "cannot write the tablespace"),
         (f"rm {DATA}/pg_tblspc/*", "tablespace of another or a former database"),
@@ -79,15 +93,76 @@ def test_data_is_erased_first_only_without_room(node, size, erases_first):
 )
 def test_obstacle_is_found_before_any_change(node, change, message):
     before = node.sh(f"{change}; {DIGEST}")
-    said = node.refusal(inside(REPLACE))
+    said = node.refusal(REPLACE)
     assert node.sh(DIGEST) == before
     assert message in said
+
+
+@pytest.mark.parametrize(
+    "change",
+    [f"mount --bind {DATA} {DATA}", f"mv {DATA} {VOLUME}/real; ln -s real {DATA}"],
+    ids=["mount point", "link"],
+)
+def test_directory_that_cannot_be_renamed_is_filled_in_place(node, change):
+    node.sh(f"{change}; touch {DATA}/mine; {REPLACE}; test ! -e {DATA}/mine")
+    assert_replaced(node)
+
+
+def test_program_erases_nothing_unasked(node, source):
+    before = node.sh(DIGEST)
+    assert "add --yes" in node.refusal(f"{SCRIPT} discard </dev/null")
+    assert "is not empty" in node.refusal(f"{SCRIPT} standby {source.address}")
+    assert node.sh(DIGEST) == before
+
+
+def test_other_database_is_not_replaced(node):
+    node.sh(
+        f"rm -r {DATA} '{SPACE}'/*; install -d -o postgres {DATA}; pg initdb --no-sync -D {DATA}"
+    )
+    assert "is not a copy of this one" in node.refusal(REPLACE)
+
+
+@pytest.mark.parametrize(
+    ("line", "message"),
+    [
+        ("data=srv", 'data= in /etc/ocf-aws/postgresql.conf is "srv"; allowed is an absolute path'),
+        ("nodes='n1=10.0.2.10 n3=10.0.6.10'", "has no address of this node"),
+        ("nodes='n1=10.0.2.10 n2'", 'nodes has "n2"'),
+        ("network=", "must set nodes= and network="),
+        ("ticket='db", "The shell cannot read"),
+        ("exit", "The shell cannot read"),
+    ],
+)
+def test_wrong_setting_is_named(source, line, message):
+    node = Node(source.lab, "n2")
+    configure(node.lab, "n2")
+    assert message in node.refusal(f'echo "{line}" >>{SETTINGS}; {SCRIPT} standby {source.address}')
+
+
+def test_settings_are_read_as_the_shell_reads_them(node):
+    node.sh(
+        f"""printf '%s\\n' 'v={VOLUME}; echo hello' 'data="$v"/postgresql/ # here' >>{SETTINGS}"""
+    )
+    node.sh(REPLACE)
+    assert_replaced(node)
+
+
+def test_long_copy_shows_its_progress_and_ends_with_the_command(node):
+    """Nobody would renew the ban of a program that outlives ocf-aws."""
+    before = node.sh(DIGEST)
+    slow = """before='case $* in *basebackup*) set -- "$@" --max-rate=100k; esac'"""
+    node.sh(f"{slow}\n{WATCHED}{REPLACE} >/run/said 2>&1 </dev/null & echo $! >/run/pid")
+    until(lambda: " MiB after " in node.sh("cat /run/said"), SETTLE_S, "a line of progress")
+    node.sh("kill -KILL $(cat /run/pid)")
+    left = f"pgrep -f '[p]g_basebackup|{SCRIPT[:-1]}[l] discard'"
+    until(lambda: node.attempt(left).returncode == 1, SETTLE_S, "the end of the copy")
+    assert node.sh(DIGEST) == before
 
 
 def test_failed_copy_leaves_the_old_data(node, source):
     before = node.sh(DIGEST)
     source.sh("install -m 600 /dev/null /srv/postgresql/of-root")
-    said = node.refusal(inside(REPLACE))
+    said = node.refusal(REPLACE)
     source.sh("rm /srv/postgresql/of-root")
     assert "Permission denied" in said
     assert node.sh(DIGEST) == before
@@ -98,15 +173,16 @@ def test_interruption_leaves_whole_data_or_none(node, source):
     seen = []
     for last in itertools.count(1):
         source.sql(f"UPDATE t SET age = 'round {last}'")
-        done = node.attempt(inside(f"last={last}{INTERRUPT}{REPLACE}"))
+        kill = f"[ $(wc -l </run/steps) != {last} ] || {{ kill -KILL $PPID; exit 1; }}"
+        done = node.attempt(f"before='{kill}'\n{WATCHED}{REPLACE}")
         if done.returncode == 0:
             break
-        assert done.returncode == 99, done.stderr
+        assert "interrupted" in done.stderr
         if node.sh(f"find {VOLUME} -maxdepth 1 -name postgresql") == "":
             seen.append("none")
         else:
             seen.append("new" if age(node) == f"round {last}" else "old")
         source.sql("UPDATE t SET age = 'new'")
-        node.sh(inside(REPLACE))
+        node.sh(REPLACE)
         assert_replaced(node)
     assert [state for state, _ in itertools.groupby(seen)] == ["old", "none", "new"]
