@@ -24,10 +24,6 @@ void node_add_file(const char *kind, const char *path, const char *resource, str
 void system_services_check(const struct cib *c, const struct xml_node *resource, const char *root,
                            struct findings *ret);
 
-/*! \brief Check that a replicated PostgreSQL uses the installed programs, and no copies of them. */
-void script_copies_check(const struct cib *c, const struct xml_node *resource,
-                         struct findings *ret);
-
 /*! \brief Check that a primitive of SAP HANA has a hook for the state of its replication. */
 void hana_hook_check(const struct cib *c, const struct xml_node *resource, struct deadline d,
                      struct findings *ret);

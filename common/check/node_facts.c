@@ -225,7 +225,6 @@ node_check(const struct cib *c, struct aws_client *client, struct deadline d, st
         add_resource(c, all[i], ret);
         system_services_check(c, all[i], "", ret);
         add_database_agent(c, all[i], ret);
-        script_copies_check(c, all[i], ret);
         hana_hook_check(c, all[i], d, ret);
         drbd_handler_check(c, all[i], DRBD_HANDLER_TRIAL, d, ret);
     }

@@ -4,8 +4,8 @@
 
 #include "upgrade/database.h"
 #include "upgrade/disk.h"
-#include "upgrade/paf.h"
 #include "upgrade/patch.h"
+#include "upgrade/replication.h"
 
 #define PROGRAMS "/usr/libexec/ocf-aws/"
 
@@ -70,18 +70,28 @@ const struct conversion conversions[N_OUTDATED] = {
             .edit = database_use_own_agent,
             .needs_database_agent = true,
         },
-    [OUTDATED_PAF_FILES] =
+    [OUTDATED_REPLICATION_FILES] =
         {
-            {"convert node.conf, and remove the wrappers for PAF and the drop-in of Corosync",
-             "node.conf を変換し、PAF 用のラッパーと Corosync のドロップインを削除する"},
-            .apply = paf_convert_files,
+            {"convert node.conf, and remove the former agent's files and the drop-in of Corosync",
+             "node.conf を変換し、以前のエージェントのファイルと Corosync のドロップインを削除する"},
+            .apply = replication_convert_files,
             .is_early = true,
         },
-    [OUTDATED_PAF] =
+    [OUTDATED_REPLICATION] =
         {
-            {"use ocf:aws:postgresql instead of PAF, once all nodes have converted their files",
-             "全ノードのファイルを変換した後、PAF の代わりに ocf:aws:postgresql を使う"},
-            .edit = paf_use_own_agent,
+            {"once all nodes have converted their files, use ocf:aws:postgresql, and end "
+             "maintenance mode",
+             "全ノードのファイルを変換した後、ocf:aws:postgresql を使い、メンテナンスモードを"
+             "終了する"},
+            .edit = replication_convert_database,
+            .needs_database_agent = true,
+            .ends_maintenance = true,
+        },
+    [OUTDATED_REPLICATION_COPY] =
+        {
+            {"use ocf:aws:postgresql for the copy of the other region's database, too",
+             "もう一方のリージョンのデータベースの複製にも ocf:aws:postgresql を使う"},
+            .edit = replication_convert_copy,
             .needs_database_agent = true,
         },
     [OUTDATED_DISK_HANDLER] =

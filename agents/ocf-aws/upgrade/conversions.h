@@ -15,6 +15,7 @@ struct conversion {
     enum status (*apply)(struct operation *op, const struct outdated *x);
     bool is_early;             /* the CIB is changed only after `apply` has run on all nodes */
     bool needs_database_agent; /* all nodes must have the package ocf-aws-postgresql */
+    bool ends_maintenance;     /* the operator has set that mode for this conversion */
 };
 
 extern const struct conversion conversions[N_OUTDATED];

@@ -7,7 +7,7 @@
 #include "upgrade/patch.h"
 #include "verdict/outdated.h"
 
-/* The record also has the id of the <nvpair> of maintenance mode, if this command has set that. */
+/* The record also has the id of the <nvpair> of maintenance mode, if this command ends that. */
 #define RECORD_MAINTENANCE UPGRADE_RECORD "-maintenance"
 
 #define MAINTENANCE "crm_config/*/nvpair[@name='maintenance-mode']"
@@ -228,7 +228,8 @@ finish(struct operation *op, bool is_resumed)
 
 /* Pacemaker prefers the set cib-bootstrap-options to all others. */
 static void
-add_record(const struct operation *op, const char *resources, struct xml_document *patch)
+add_record(const struct operation *op, const char *resources, bool ends_maintenance,
+           struct xml_document *patch)
 {
     const struct xml_node *section = patch_place(patch, xml_find(op->o.cib->root, "crm_config"));
     const struct xml_node *record = patch_child(section, "cluster_property_set", UPGRADE_RECORD);
@@ -237,7 +238,7 @@ add_record(const struct operation *op, const char *resources, struct xml_documen
     const char *set = pair == nullptr ? "cib-bootstrap-options" : resource_id(xml_parent(pair));
 
     patch_pair(record, UPGRADE_RECORD_RESOURCES, UPGRADE_RECORD_RESOURCES, resources);
-    if (!is_in_maintenance(op)) {
+    if (ends_maintenance || !is_in_maintenance(op)) {
         patch_pair(record, RECORD_MAINTENANCE, RECORD_MAINTENANCE, id);
         patch_pair(patch_child(section, "cluster_property_set", set), id, "maintenance-mode",
                    "true");
@@ -245,14 +246,15 @@ add_record(const struct operation *op, const char *resources, struct xml_documen
 }
 
 enum status
-maintenance_change(struct operation *op, struct xml_document *patch, const char *resources)
+maintenance_change(struct operation *op, struct xml_document *patch, const char *resources,
+                   bool ends_maintenance)
 {
     OCF_BUF struct buf sections = BUF_INIT(CIB_OUTPUT_MAX);
     const struct deadline usual = op->deadline;
     enum status status = STATUS_OK;
     struct err e = {};
 
-    add_record(op, resources, patch);
+    add_record(op, resources, ends_maintenance, patch);
     patch_write(patch, &sections);
     STEP(operation_expect(op, lease_merge(&op->lease, buf_str(&sections), &e), &e));
     op->deadline = deadline_in(&clock_system, nullptr, PROBES_MS, -1);

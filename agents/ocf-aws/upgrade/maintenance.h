@@ -26,10 +26,11 @@ enum status maintenance_await_rest(struct operation *op);
 /*!
  * \brief Take all steps, with the lease. SIGINT and SIGTERM take effect only afterwards
  *
- * \param[in] resources  the ids of the primitives that \p patch changes, separated by spaces
+ * \param[in] resources         the ids of the primitives that \p patch changes, separated by spaces
+ * \param[in] ends_maintenance  step 4 also ends the operator's maintenance mode
  */
 enum status maintenance_change(struct operation *op, struct xml_document *patch,
-                               const char *resources);
+                               const char *resources, bool ends_maintenance);
 
 /*! \brief Take steps 2 to 4 for an interrupted command, with the lease. */
 enum status maintenance_resume(struct operation *op);

@@ -12,6 +12,8 @@ IS_IDLE="${META}[@name='maintenance'][$TRUE] or (${META}[@name='is-managed'][not
 # PAF stays installed, but the programs that have guarded its promotions are gone. See IS_PAF in verdict/outdated.c.
 IS_PAF="@id='db' and @type='pgsqlms' and (*/*[@value='/srv/postgresql-bin'] or
     ancestor::configuration/constraints/*[@id=concat('demote-then-no-', @then)])"
+# Its agent stays for the mirror of a disk, and has run a program that moves to ocf-aws-postgresql.
+IS_COPY="@id='db-copy' and @type='remote-copy' and not(*/*[@name='mirror'])"
 NO_MATCH=105
 
 root=${DPKG_ROOT-}
@@ -27,13 +29,13 @@ say() {
 refuse() {
     say "No file was changed. To upgrade while the services run:
   1. With the cluster started on all nodes, run: crm_attribute --name maintenance-mode --update true
-  2. Install this package${also:+ and $also} on all nodes.
+  2. Install ocf-aws${also:+ and $also} on all nodes.
   3. Run on each node: ocf-aws upgrade
-  4. Run: crm_attribute --name maintenance-mode --delete" "ファイルは変更していません。サービスを止めずにアップグレードする手順:
+  4. Unless that has ended maintenance mode, run: crm_attribute --name maintenance-mode --delete" "ファイルは変更していません。サービスを止めずにアップグレードする手順:
   1. 全ノードでクラスターを起動した状態で実行します: crm_attribute --name maintenance-mode --update true
-  2. 全ノードにこのパッケージ${also:+と $also }をインストールします。
+  2. 全ノードに ocf-aws ${also:+と $also }をインストールします。
   3. 各ノードで実行します: ocf-aws upgrade
-  4. 実行します: crm_attribute --name maintenance-mode --delete"
+  4. メンテナンスモードが終了していなければ実行します: crm_attribute --name maintenance-mode --delete"
     exit 1
 }
 
@@ -67,8 +69,13 @@ used_paths() {
     done
 }
 
-# dpkg says "upgrade", and rpm gives the number of versions after the installation.
-case ${1-} in upgrade | [2-9]) ;; *) exit 0 ;; esac
+# dpkg gives a word, and rpm the number of versions after the installation. ocf-aws-postgresql has this script too,
+# because its first installation takes a program over from an earlier ocf-aws.
+case ${1-} in
+upgrade | [2-9]) ;;
+install | 1) [ -e "$root/usr/libexec/ocf-aws/postgresql" ] || exit 0 ;;
+*) exit 0 ;;
+esac
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
@@ -98,12 +105,13 @@ for id in $(attribute 'primitive|alert' id); do
         say "ocf-aws: this package removes $path, which $id still uses." \
             "ocf-aws: このパッケージは $path を削除しますが、$id がまだ使っています。"
         is_used=yes
-        case $(attribute 'primitive|template' type) in pgsql | pgsqlms) also=ocf-aws-postgresql ;; esac
+        case $id:$(attribute 'primitive|template' type) in db-alert:* | *:pgsql | *:pgsqlms) also=ocf-aws-postgresql ;; esac
     done
 done
-query "resources//primitive[$IS_PAF][not($IS_IDLE)]"
-if [ -n "$found" ]; then
-    say "ocf-aws: this package replaces PAF, which db still uses." "ocf-aws: このパッケージは PAF を置き換えますが、db がまだ使っています。"
+query "resources//primitive[$IS_PAF or $IS_COPY][not($IS_IDLE)]"
+for id in $(attribute primitive id); do
+    say "ocf-aws: this package replaces the agent that $id still uses." \
+        "ocf-aws: このパッケージは、$id がまだ使っているエージェントを置き換えます。"
     is_used=yes also=ocf-aws-postgresql
-fi
+done
 [ "$is_used" = no ] || refuse

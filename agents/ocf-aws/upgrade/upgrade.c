@@ -23,6 +23,7 @@ struct work {
     const char *other_nodes; /* that have steps of their own */
     bool has_own_steps;      /* on the files of this node */
     bool awaits_others;      /* the CIB's steps come after a step of another node */
+    bool ends_maintenance;   /* also if the operator has set it */
 };
 
 static const struct outdated *
@@ -64,6 +65,7 @@ plan(struct operation *op, struct xml_document *patch, struct work *ret)
         if (conversions[x->kind].edit != nullptr) {
             STEP(conversions[x->kind].edit(op, x, patch));
             ret->resources = pool_add_word(ret->resources, resource_id(x->resource));
+            ret->ends_maintenance = ret->ends_maintenance || conversions[x->kind].ends_maintenance;
         } else if (is_own(op, x)) {
             ret->has_own_steps = true;
         } else {
@@ -248,7 +250,7 @@ convert(struct operation *op, const char *agreed, struct work *ret)
     if (ret->resources[0] != '\0' && obstacle == nullptr && !ret->awaits_others) {
         STEP(operation_begin(op, TEXT(op, "converting the configuration, in maintenance mode",
                                       "メンテナンスモードで設定を変換しています")));
-        STEP(maintenance_change(op, patch, ret->resources));
+        STEP(maintenance_change(op, patch, ret->resources, ret->ends_maintenance));
     }
     if (ret->has_own_steps) {
         STEP(operation_begin(op, TEXT(op, "converting the files of this node",

@@ -13,12 +13,18 @@
     "self::*[@id='db'][@type='pgsqlms'][*/*[@value='/srv/postgresql-bin'] or "                     \
     "ancestor::configuration/constraints/*[@id = concat('demote-then-no-', @then)]]"
 
+/* The database of two nodes. That of 0.2.0 has the plain agent, and a copy of this script. */
+#define IS_PAIR                                                                                    \
+    "self::*[@id='db'][@type='pgsql'][@provider='ocf-aws' or "                                     \
+    "*/*[@name='psql'][@value='/srv/postgresql-two-nodes-psql.sh']]"
+
 struct look {
     const char *path;        /* XPath from the primitive to the old form */
     const char *findings[2]; /* if there are any, a node must report one of them too */
     const char *optional;    /* XPath from the primitive, if its conversion can wait */
     const char *done;        /* a node with this permanent attribute has been converted */
     bool is_on_node;
+    bool is_required; /* the old form no longer works, so aws-ignore-findings cannot keep it */
 };
 
 static const struct look looks[N_OUTDATED] = {
@@ -52,8 +58,19 @@ static const struct look looks[N_OUTDATED] = {
                     "parent::group/*/*/*[@name='device'][starts-with(@value, '/dev/drbd')] or "
                     "*/*[@name='psql'][@value='/usr/libexec/ocf-aws/postgresql-query']]",
         },
-    [OUTDATED_PAF_FILES] = {.path = IS_PAF, .done = PAF_CONVERTED, .is_on_node = true},
-    [OUTDATED_PAF] = {.path = IS_PAF},
+    [OUTDATED_REPLICATION_FILES] =
+        {
+            .path = IS_PAIR " | " IS_PAF,
+            .done = REPLICATION_CONVERTED,
+            .is_on_node = true,
+            .is_required = true,
+        },
+    [OUTDATED_REPLICATION] = {.path = IS_PAIR " | " IS_PAF, .is_required = true},
+    [OUTDATED_REPLICATION_COPY] =
+        {
+            .path = "self::*[@id='db-copy'][@type='remote-copy'][not(*/*[@name='mirror'])]",
+            .is_required = true,
+        },
     [OUTDATED_DISK_HANDLER] =
         {
             .path = IS_DISK,
@@ -97,7 +114,8 @@ look_at(const struct overview *o, struct outdated x, struct outdated **list, siz
     OCF_FREE const struct xml_node **nodes = nullptr;
 
     x.element = xml_select(x.resource, "%s", look->path);
-    if (x.element == nullptr || overview_is_ignored(o, x.resource, "upgrade-needed")) {
+    if (x.element == nullptr ||
+        (!look->is_required && overview_is_ignored(o, x.resource, "upgrade-needed"))) {
         return;
     }
     x.is_optional =

@@ -16,8 +16,9 @@ enum outdated_kind {
     OUTDATED_VOLUME_CHECK,
     OUTDATED_NGINX_MONITOR,
     OUTDATED_DATABASE_ON_DISK,
-    OUTDATED_PAF_FILES,
-    OUTDATED_PAF,
+    OUTDATED_REPLICATION_FILES,
+    OUTDATED_REPLICATION,
+    OUTDATED_REPLICATION_COPY,
     OUTDATED_DISK_HANDLER,
     OUTDATED_DISK_SECRET,
     N_OUTDATED,
@@ -32,7 +33,7 @@ struct outdated {
 };
 
 /* A node has this permanent attribute between the conversions of its files and of the resource. */
-#define PAF_CONVERTED "db-converted"
+#define REPLICATION_CONVERTED "db-converted"
 
 /* `upgrade` keeps this property from its change of the CIB until Pacemaker has taken that in. */
 #define UPGRADE_RECORD           "ocf-aws-upgrade"

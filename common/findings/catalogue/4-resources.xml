@@ -164,22 +164,6 @@
     <command>systemctl disable --now {unit}</command>
     <page>set-up/install.md#services-that-the-cluster-starts</page>
   </finding>
-  <finding id="scripts-copied" scope="resource" severity="warning">
-    <cause>{resource} depends on the copy {file}, which no upgrade mends; the copies of 0.2.0 can lose commits</cause>
-    <cause-ja>{resource} はコピーした {file} に依存しており、アップグレードでは修正されません。0.2.0 のコピーはコミットを失うことがあります</cause-ja>
-    <remedy>change to the installed programs on each node; the database goes on running</remedy>
-    <remedy-ja>各ノードで、インストール済みのプログラムに移行する。データベースは停止しない</remedy-ja>
-    <command>ocf-aws repair {service}</command>
-    <page>operate/postgresql.md#update-the-scripts</page>
-  </finding>
-  <finding id="scripts-half-migrated" scope="resource" severity="warning">
-    <cause>the change to the installed programs is not finished: {parameter} of {resource} has its old value</cause>
-    <cause-ja>インストール済みのプログラムへの移行が完了していません。{resource} の {parameter} が以前の値のままです</cause-ja>
-    <remedy>run the migration on each node; the last one changes the resource</remedy>
-    <remedy-ja>各ノードで移行を実行する。最後のノードでリソースが変更される</remedy-ja>
-    <command>ocf-aws repair {service}</command>
-    <page>operate/postgresql.md#update-the-scripts</page>
-  </finding>
   <finding id="nfs-clients-kept-locally" scope="resource" severity="error">
     <cause>nfsdcld keeps the list of NFS clients on this node's own disk, so they lose their locks when {resource} moves</cause>
     <cause-ja>nfsdcld が NFS クライアントの一覧をこのノードのディスクに保存しているため、{resource} が移動するとロックが失われます</cause-ja>

@@ -154,8 +154,26 @@ def test_database_of_paf_counts_although_its_agent_stays(node, bindir, order, is
     constraint = f'<constraints><rsc_order id="{order}" first="db" then="db"/></constraints>'
     node.save(cib(paf, maintenance).replace("<constraints/>", constraint))
     said = node.install("2").stderr
-    assert ("replaces PAF" in said) == (is_ours and maintenance == "false")
+    assert ("replaces the agent that db still" in said) == (is_ours and maintenance == "false")
     assert (node.root / AGENT).exists() == ("ocf-aws-postgresql on all nodes" in said)
+
+
+@pytest.mark.parametrize("of_disk", [False, True])
+def test_copy_of_a_database_counts_although_its_agent_stays(node, of_disk):
+    copy = '<primitive id="db-copy" class="ocf" provider="ocf-aws" type="remote-copy">{}</primitive>'
+    node.save(cib(copy.format(pair("instance", "mirror", "db") * of_disk)))
+    assert ("that db-copy still uses" in node.install("2").stderr) != of_disk
+    assert (node.root / AGENT).exists() != of_disk
+
+
+@pytest.mark.parametrize("maintenance", ["true", "false"])
+def test_second_package_does_not_take_the_program_of_a_managed_database(node, debs, maintenance):
+    """Its first installation runs the script of ocf-aws, which may be unpacked only afterwards."""
+    write(node.root / "usr/libexec/ocf-aws/postgresql")
+    node.save(cib(old(), maintenance))
+    places = {"DPKG_ROOT": node.root, "DPKG_ADMINDIR": node.root / "var/lib/dpkg"}
+    done = run(debs / "2/DEBIAN/preinst", "install", **places)
+    assert (done.returncode != 0) == (f"removes /{AGENT}" in done.stderr) == (maintenance == "false")
 
 
 @pytest.mark.parametrize(
@@ -163,7 +181,7 @@ def test_database_of_paf_counts_although_its_agent_stays(node, bindir, order, is
 )
 def test_package_of_the_agent_for_postgresql_is_named_for_a_database(node, agent, is_named):
     node.save(cib(other(f"/{HOOK}", agent=agent)))
-    assert ("this package and ocf-aws-postgresql on all" in node.install("2").stderr) == is_named
+    assert ("ocf-aws and ocf-aws-postgresql on all" in node.install("2").stderr) == is_named
 
 
 @pytest.mark.parametrize(
