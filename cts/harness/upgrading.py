@@ -54,6 +54,18 @@ def install(lab: Lab, package: Path, node: str) -> None:
     machines.run(lab, f"{machines.APT} {' '.join(copies)}; sync", node)
 
 
+def begin_maintenance(lab: Lab, node: str) -> None:
+    lab.exec(node, "crm_attribute", "--name", "maintenance-mode", "--update", "true")
+    lab.exec(node, "crm_resource", "--wait")
+
+
+def announce_packages(lab: Lab, node: str) -> None:
+    """Do what the scripts of the two packages do after their installation."""
+    announce = 'attrd_updater --private --name $0 --update "$(ocf-aws --version)"'
+    for name in ("aws-version", "aws-postgresql-version"):
+        lab.exec(node, "sh", "-ec", announce, name)
+
+
 def in_maintenance(lab: Lab, package: Path, blocks: list[str]) -> None:
     """Upgrade machines between the manual's blocks that begin and end maintenance mode."""
     begin, end = blocks

@@ -1,140 +1,299 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""A database that an earlier version has set up is upgraded while a client writes."""
+"""A replicated database that an earlier version has set up is upgraded while a client writes."""
 
+import contextlib
+import time
+from collections.abc import Iterator
+from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
-from harness import postgresql_copies, release, status, upgrading
-from harness.clusters import failures
+from harness import (
+    postgresql_copies,
+    postgresql_version,
+    release,
+    remote_database,
+    status,
+    upgrading,
+)
 from harness.lab_names import lab_name
-from harness.postgresql_two_nodes import switch_over
 from harness.replicated_postgresql import (
     SETTLE_S,
+    Writer,
     load,
     prepare,
     sql,
     three_zones,
+    until_it_boots,
     wait_healthy,
-    without_free_connection,
     writing,
 )
-from harness.verbs import REFUSED, Verbs
+from harness.verbs import INCOMPLETE, REFUSED, Verbs
 from lab.handle import Lab
 from lab.state import until
 
-REVIEWED = "/run/ocf-aws-postgresql.reviewed"
+pytestmark = pytest.mark.long
+
+# The versions before 0.2.0 had no replicated database.
+VERSIONS = {"0.2.0": release.THIRD, "0.3.0": release.FOURTH, "0.4.0": release.FIFTH}
+GONE_FROM_CLUSTER = [
+    "pgsql",
+    "remote-copy",
+    "postgresql-bin",
+    "demote-then",
+    "db-alert",
+    "only-complete-data",
+    "db-status",
+    "db-data-status",
+    "db-xlog-loc",
+    "db-master-baseline",
+    "db-complete",
+    "convert",
+    "maintenance",
+]
+GONE_FROM_NODES = """
+shopt -s nullglob; cd /srv
+find postgresql-bin* postgresql-two-nodes* postgresql-node/{recovery.conf,rep_mode.conf,PGSQL.lock} \
+    /etc/systemd/system/corosync.service.d/postgresql.conf -maxdepth 0 2>/dev/null
+grep 'pgsql RA' postgresql/postgresql.conf || true
+"""
 
 
-def upgrade(lab: Lab, node: str) -> None:
-    """Uncover the present programs, and wait for their first monitor."""
-
-    def has(path: str) -> bool:
-        return lab.exec(node, "test", "-s", path, check=False).returncode == 0
-
-    started = sql(lab, node, "SELECT pg_postmaster_start_time()")
-    assert not has(REVIEWED)
-    release.uncover(lab, node)
-    until(lambda: has(REVIEWED) and has("/srv/postgresql-node/volumes"), SETTLE_S, "a monitor", 1)
-    assert sql(lab, node, "SELECT pg_postmaster_start_time()") == started
+def commits_wait(lab: Lab, active: str) -> bool:
+    """Return what holds after a reload, which anybody may cause at any time."""
+    loaded = "SELECT pg_conf_load_time()"
+    before = sql(lab, active, loaded)
+    sql(lab, active, "SELECT pg_reload_conf()")
+    until(lambda: sql(lab, active, loaded) != before, SETTLE_S, "the reload", 0.2)
+    assert sql(lab, active, "SELECT error FROM pg_file_settings WHERE error IS NOT NULL") == ""
+    return sql(lab, active, "SHOW synchronous_standby_names").strip() != ""
 
 
-def wait_monitors(lab: Lab, node: str) -> None:
-    """Wait until the database has refused more connections than two monitors ask for."""
-    count = "cat /var/log/postgresql/*.log | grep -c 'too many clients'"
-
-    def refusals() -> int:
-        return int(lab.exec(node, "sh", "-c", count).stdout)
-
-    enough = refusals() + 15
-    until(lambda: refusals() > enough or failures(lab), SETTLE_S, "monitors", 1)
+def start_times(lab: Lab, nodes: list[str]) -> list[str]:
+    return [sql(lab, node, "SELECT pg_postmaster_start_time()") for node in nodes]
 
 
-@pytest.mark.long
-@pytest.mark.parametrize("commit", [release.FOURTH, release.FIFTH], ids=["0.3.0", "0.4.0"])
-def test_two_nodes_fail_over_after_the_upgrade(agents: Path, tmp_path: Path, commit: str) -> None:
-    released = release.build(commit) / "build"
-    with three_zones(lab_name("pgupgrade2"), 2, agents=agents) as lab:
-        for node in lab.topology.nodes:
-            release.cover(lab, node, released)
-        prepare(lab)
-        load(lab, released / "scenarios")
-        with writing(lab, tmp_path / "client.jsonl") as writer:
-            first = wait_healthy(lab)
-            (second,) = (node for node in lab.topology.nodes if node != first)
-            upgrade(lab, second)
-            # The last release takes over from this one, and the other way round.
-            for heir in (second, first) if commit == release.ALL[-1] else ():
-                result = writer.observe("switchover", switch_over)
-                assert (result.heir, result.lost) == (heir, [])
-            upgrade(lab, first)
-            writer.wait_write()
-            with without_free_connection(lab, first):
-                wait_monitors(lab, first)
-            assert (wait_healthy(lab), failures(lab)) == (first, [])
-            assert writer.observe("active node killed").lost == []
+def assert_nothing_is_left(lab: Lab, nodes: list[str]) -> None:
+    assert "Nothing is left" in Verbs(lab).verb(nodes[0], "upgrade", "--dry-run")
+    parts = ["--xpath", "/cib/configuration | //transient_attributes"]
+    cib = lab.exec(nodes[0], "cibadmin", "--query", *parts).stdout
+    assert [word for word in GONE_FROM_CLUSTER if word in cib] == []
+    for node in nodes:
+        assert lab.exec(node, "bash", "-c", GONE_FROM_NODES).stdout == ""
+        assert sql(lab, node, "SHOW recovery_end_command").strip() == ""
 
 
-def set_up_three(lab: Lab, commit: str, directory: Path) -> None:
-    if commit == release.THIRD:
-        postgresql_copies.prepare_with_copies(lab, postgresql_copies.extract(directory))
-        load(lab, directory)
-        return
-    released = release.build(commit) / "build"
-    for node in lab.topology.nodes:
-        release.cover(lab, node, released)
-    prepare(lab)
-    load(lab, released / "scenarios")
+@dataclass
+class Former:
+    """A cluster with the database of a release, whose first node is active."""
+
+    lab: Lab
+    writer: Writer
+    commit: str
+
+    @property
+    def nodes(self) -> list[str]:
+        return list(self.lab.topology.nodes)
+
+    def install(self) -> None:
+        upgrading.begin_maintenance(self.lab, self.nodes[0])
+        for node in self.nodes:
+            # The scripts of 0.2.0 are copies, so its nodes have had the present programs all along.
+            if self.commit != release.THIRD:
+                release.uncover(self.lab, node)
+            upgrading.announce_packages(self.lab, node)
+
+    def upgrade(self, node: str, code: int = 0) -> str:
+        return Verbs(self.lab).verb(node, "upgrade", "--yes", code=code)
+
+    def reboot_in_maintenance(self, node: str) -> None:
+        Verbs(self.lab).reboot(node)
+        until(lambda: self.lab.online() == set(self.nodes), SETTLE_S, f"the cluster on {node}", 1)
 
 
-def install(lab: Lab, commit: str, node: str) -> None:
-    """Do what the two packages do."""
-    if commit != release.THIRD:
-        release.uncover(lab, node)
-    announce = 'attrd_updater --private --name $0 --update "$(ocf-aws --version)"'
-    for name in ("aws-version", "aws-postgresql-version"):
-        lab.exec(node, "sh", "-ec", announce, name)
+@contextlib.contextmanager
+def former(nodes: int, version: str, agents: Path, directory: Path) -> Iterator[Former]:
+    commit = VERSIONS[version]
+    files = directory if commit == release.THIRD else release.build(commit) / "build/scenarios"
+    with three_zones(lab_name(f"pgupgrade{nodes}"), nodes, agents=agents) as lab:
+        if commit == release.THIRD:
+            postgresql_copies.prepare_with_copies(lab, postgresql_copies.extract(directory))
+        else:
+            for node in lab.topology.nodes:
+                release.cover(lab, node, files.parent)
+            prepare(lab)
+        load(lab, files)
+        with writing(lab, directory / "client.jsonl") as writer:
+            old = Former(lab, writer, commit)
+            writer.wait_served_by(old.nodes[0])
+            yield old
+            active = wait_healthy(lab)
+            writer.wait_served_by(active)
+            assert writer.losses(active) == []
 
 
-@pytest.mark.long
-@pytest.mark.parametrize("commit", release.ALL[2:], ids=["0.2.0", "0.3.0", "0.4.0"])
-def test_three_nodes_leave_paf_without_a_restart(agents: Path, tmp_path: Path, commit: str) -> None:
-    maintenance = ["crm_attribute", "--name", "maintenance-mode"]
-    with three_zones(lab_name("pgupgrade3"), 3, agents=agents) as lab:
-        set_up_three(lab, commit, tmp_path)
-        operator, (first, *others) = Verbs(lab), lab.topology.nodes
-
-        def start_times() -> list[str]:
-            return [sql(lab, node, "SELECT pg_postmaster_start_time()") for node in operator.nodes]
-
-        with writing(lab, tmp_path / "client.jsonl") as writer:
-            writer.wait_served_by(first)
-            started = start_times()
-            with upgrading.undisturbed(lab):
-                lab.exec(first, *maintenance, "--update", "true")
-                lab.exec(first, "crm_resource", "--wait")
-                for node in operator.nodes:
-                    install(lab, commit, node)
-                assert "ocf-aws upgrade" in operator.verb(first, "repair", "db", code=REFUSED)
-                assert " ".join(others) in operator.verb(first, "upgrade", "--yes")
-                # The operator has overlooked that, and the old agent must stay idle.
-                lab.exec(first, *maintenance, "--delete")
-                assert "upgrade-needed" in status.ask(lab, first).problems
-                for node in others:
-                    assert "will do this" not in operator.verb(node, "upgrade", "--yes")
-                    sql(lab, node, "SELECT pg_reload_conf()")
-                    writer.wait_write()
-            assert (wait_healthy(lab), start_times()) == (first, started)
-            assert "Nothing is left" in operator.verb(first, "upgrade", "--dry-run")
-            configuration = operator.section("configuration")
-            for gone in ("pgsqlms", "postgresql-bin", "master-db", "demote-then", "convert"):
-                assert gone not in configuration
-            for node in operator.nodes:
-                left = "ls /srv /etc/systemd/system/corosync.service.d; rm -f /srv/*.sh"
-                names = lab.exec(node, "sh", "-c", left).stdout.split()
-                assert not {"postgresql-bin", "postgresql.conf"} & set(names)
-
-            assert writer.observe("active node killed").lost == []
+@pytest.mark.parametrize("version", VERSIONS)
+@pytest.mark.parametrize("nodes", [2, 3], ids=["two", "three"])
+def test_conversion_restarts_nothing(
+    agents: Path, tmp_path: Path, nodes: int, version: str
+) -> None:
+    with former(nodes, version, agents, tmp_path) as old:
+        lab, writer, operator = old.lab, old.writer, Verbs(old.lab)
+        first, *others = old.nodes
+        started = start_times(lab, old.nodes)
+        with upgrading.undisturbed(lab):
+            old.install()
+            assert "ocf-aws upgrade" in operator.verb(first, "repair", "db", code=REFUSED)
+            assert " ".join(others) in old.upgrade(first)
+            assert commits_wait(lab, first)
+            if version == "0.3.0":
+                # The operator has overlooked the other nodes, and no agent may act yet.
+                lab.exec(first, "crm_attribute", "--name", "maintenance-mode", "--delete")
+            assert "upgrade-needed" in status.ask(lab, first).problems
             for node in others:
-                operator.reboot(node)
-                writer.wait_served_by(wait_healthy(lab))
-            assert writer.observe("planned move").lost == []
+                assert "will do this" not in old.upgrade(node)
+                assert commits_wait(lab, first)
+                writer.wait_write()
+        assert (wait_healthy(lab), start_times(lab, old.nodes)) == (first, started)
+        assert_nothing_is_left(lab, old.nodes)
+        log = lab.exec(first, "sh", "-c", "cat /var/log/postgresql/*.log").stdout
+        assert '"synchronous_standby_names" changed to ""' not in log.rpartition("ANY 1")[2]
+
+        for node in old.nodes:
+            lab.exec(node, "sh", "-c", "rm -f /srv/*.sh")
+        assert writer.observe("active node killed").lost == []
+        for node in others:
+            operator.reboot(node)
+            writer.wait_served_by(wait_healthy(lab))
+        assert writer.observe("planned move").lost == []
+
+
+def test_database_that_is_alone_goes_on_committing(agents: Path, tmp_path: Path) -> None:
+    """Afterwards the outdated standby joins, and then returns from a snapshot of the old version."""
+    with former(2, "0.4.0", agents, tmp_path) as old:
+        lab, writer, (active, standby) = old.lab, old.writer, old.nodes
+        lab.exec(active, "crm_resource", "--ban", "--resource", "db-clone", "--node", standby)
+        until(lambda: not commits_wait(lab, active), SETTLE_S, "the database to go on alone", 1)
+        snapshot = lab.snapshot(standby)
+        with upgrading.undisturbed(lab):
+            old.install()
+            for node in (standby, active):
+                old.upgrade(node)
+                assert not commits_wait(lab, active)
+                writer.wait_write()
+        writer.wait_write()
+        lab.exec(active, "crm_resource", "--clear", "--resource", "db-clone")
+        assert wait_healthy(lab) == active
+        assert commits_wait(lab, active)
+
+        with until_it_boots(lab, standby):
+            lab.restore(standby, snapshot)
+
+        def is_advised() -> bool:
+            return "ocf-aws repair" in lab.exec(active, "crm_mon", "--one-shot").stdout
+
+        until(is_advised, SETTLE_S, "the start to fail", 1)
+        writer.wait_write()
+        assert "are converted" in Verbs(lab).verb(standby, "repair", "db", "--yes")
+        assert wait_healthy(lab) == active
+        assert_nothing_is_left(lab, old.nodes)
+        assert writer.observe("planned move").lost == []
+
+
+@pytest.mark.parametrize("rebooted", [0, 1], ids=["active", "standby"])
+def test_node_reboots_before_the_conversion(agents: Path, tmp_path: Path, rebooted: int) -> None:
+    with former(2, "0.4.0", agents, tmp_path) as old:
+        lab, (active, standby) = old.lab, old.nodes
+        survivor = old.nodes[1 - rebooted]
+        started = start_times(lab, [survivor])
+        old.install()
+        old.reboot_in_maintenance(old.nodes[rebooted])
+        old.upgrade(active)
+        assert survivor != active or commits_wait(lab, active)
+        assert f"start db ({old.nodes[rebooted]})" in old.upgrade(standby, INCOMPLETE)
+        old.upgrade(standby)
+        wait_healthy(lab)
+        assert start_times(lab, [survivor]) == started
+        assert_nothing_is_left(lab, old.nodes)
+
+
+def test_what_cannot_be_converted_is_refused(agents: Path, tmp_path: Path) -> None:
+    with former(2, "0.4.0", agents, tmp_path) as old:
+        lab, (active, standby) = old.lab, old.nodes
+        pg_ctl = ["runuser", "-u", "postgres", "--", f"{postgresql_version.programs()}/pg_ctl"]
+        parameter = ["crm_resource", "--resource", "db", "--set-parameter", "rep_mode", "-v"]
+
+        def refusal(node: str) -> str:
+            said = old.upgrade(node, REFUSED)
+            assert "recovery.conf" in lab.exec(node, "bash", "-c", GONE_FROM_NODES).stdout
+            return said
+
+        old.install()
+        lab.exec(active, *parameter, "async")
+        assert "parameters of db: rep_mode." in refusal(active)
+        lab.exec(active, *parameter, "sync")
+        sql(lab, active, "ALTER SYSTEM SET synchronous_standby_names = ''")
+        assert "synchronous_standby_names" in refusal(active)
+        sql(lab, active, "ALTER SYSTEM RESET synchronous_standby_names")
+        lab.exec(standby, *pg_ctl, "-D", "/srv/postgresql", "promote")
+        assert "has not promoted" in refusal(standby)
+        lab.exec(standby, *pg_ctl, "-D", "/srv/postgresql", "stop")
+
+        old.upgrade(standby)
+        old.upgrade(active, INCOMPLETE)
+        old.upgrade(active)
+        old.writer.wait_served_by(active)
+        Verbs(lab).verb(standby, "discard", "db", "--yes")
+        assert wait_healthy(lab) == active
+
+
+def test_regions_are_converted_one_after_the_other(agents: Path, tmp_path: Path) -> None:
+    released = release.build(release.FIFTH) / "build"
+    with remote_database.running(
+        lab_name("drup"), False, ["xml"] * 2, agents, tmp_path, released
+    ) as system:
+        lab, home, far = system.lab, system.tokyo, system.osaka
+        operator, began = Verbs(lab), time.monotonic()
+
+        def wait_well() -> str:
+            """Wait until all four replicate, and the active one has each acknowledged row."""
+            for site in (home, far):
+                site.wait_well()
+            active = home.active() or far.active()
+            assert active
+            for writer in system.writers.values():
+                writer.wait_served_by(active)
+                assert writer.losses(active) == []
+            return active
+
+        def convert(site: remote_database.Site) -> None:
+            before = site.active(), start_times(lab, site.nodes)
+            upgrading.begin_maintenance(lab, site.nodes[0])
+            for node in site.nodes:
+                release.uncover(lab, node)
+                upgrading.announce_packages(lab, node)
+            for node in site.nodes:
+                assert "will do this" not in operator.verb(node, "upgrade", "--yes")
+                system.writers[home.region].wait_write()
+            wait_well()
+            assert (site.active(), start_times(lab, site.nodes)) == before
+            assert_nothing_is_left(lab, site.nodes)
+
+        wait_well()
+        convert(far)
+        # This copy brings the postgresql.conf of the old version.
+        operator.verb(far.nodes[1], "discard", "db", "--yes")
+        wait_well()
+        convert(home)
+
+        first = wait_well()
+        with until_it_boots(lab, first):
+            lab.kill(first)
+        assert wait_well() in set(home.nodes) - {first}
+        for node in (*far.nodes, *set(home.nodes) - {first}):
+            operator.reboot(node)
+            wait_well()
+        home.run("release")
+        far.take_over("no-region-active")
+        assert wait_well() in far.nodes
+        assert remote_database.promoted_twice(lab, began) == []

@@ -2,9 +2,10 @@
 """A cluster that `setup` of the last release has made is upgraded while it serves, and gets each verb."""
 
 import pytest
-from harness import release, setup, status, verbs
+from harness import release, setup, status, upgrading, verbs
 from harness.audit import switched
 from harness.closed_network import CLIENTS
+from harness.replicated_postgresql import wait_healthy
 from lab.state import until
 from truth.services import OWN
 
@@ -19,9 +20,13 @@ def processes(operator):
 def upgrade(operator):
     before = processes(operator)
     active, standby = operator.roles("db")
-    release.uncover(operator.lab, standby)
-    release.uncover(operator.lab, active)
-    operator.verb(active, "upgrade", "--yes")
+    upgrading.begin_maintenance(operator.lab, active)
+    for node in (standby, active):
+        release.uncover(operator.lab, node)
+        upgrading.announce_packages(operator.lab, node)
+    for node in (standby, active):
+        operator.verb(node, "upgrade", "--yes")
+    wait_healthy(operator.lab)
     shown = status.ask(operator.lab, active, "check")
     assert shown.finding("upgrade-needed") is None
     assert [one["state"] for one in shown.services.values()] == ["running", "running"]

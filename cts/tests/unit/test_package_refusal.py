@@ -160,7 +160,9 @@ def test_database_of_paf_counts_although_its_agent_stays(node, bindir, order, is
 
 @pytest.mark.parametrize("of_disk", [False, True])
 def test_copy_of_a_database_counts_although_its_agent_stays(node, of_disk):
-    copy = '<primitive id="db-copy" class="ocf" provider="ocf-aws" type="remote-copy">{}</primitive>'
+    copy = (
+        '<primitive id="db-copy" class="ocf" provider="ocf-aws" type="remote-copy">{}</primitive>'
+    )
     node.save(cib(copy.format(pair("instance", "mirror", "db") * of_disk)))
     assert ("that db-copy still uses" in node.install("2").stderr) != of_disk
     assert (node.root / AGENT).exists() != of_disk
@@ -173,7 +175,9 @@ def test_second_package_does_not_take_the_program_of_a_managed_database(node, de
     node.save(cib(old(), maintenance))
     places = {"DPKG_ROOT": node.root, "DPKG_ADMINDIR": node.root / "var/lib/dpkg"}
     done = run(debs / "2/DEBIAN/preinst", "install", **places)
-    assert (done.returncode != 0) == (f"removes /{AGENT}" in done.stderr) == (maintenance == "false")
+    assert (
+        (done.returncode != 0) == (f"removes /{AGENT}" in done.stderr) == (maintenance == "false")
+    )
 
 
 @pytest.mark.parametrize(
