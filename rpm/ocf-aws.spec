@@ -92,7 +92,12 @@ agents/ocf-aws/upgrade/write-preinst rpm %{buildroot} >preinst
 
 %pre -f preinst
 
+%pre postgresql -f preinst
+
 %post
+# Until `ocf-aws upgrade`, Corosync of two nodes runs a program that is now in ocf-aws-postgresql. It must start without.
+former=%{_sysconfdir}/systemd/system/corosync.service.d/postgresql.conf
+[ ! -f "$former" ] || sed -i 's,^ExecStartPre=\(/usr/libexec/ocf-aws/postgresql \),ExecStartPre=-\1,' "$former"
 # The package has a drop-in for pacemaker.service. A reload restarts nothing.
 if [ -d /run/systemd/system ]; then
     systemctl --system daemon-reload || :

@@ -6,6 +6,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
+from harness import release
 from lab.state import REPOSITORY
 
 WRITE = REPOSITORY / "agents/ocf-aws/upgrade/write-preinst"
@@ -198,6 +199,15 @@ def test_agent_for_postgresql_is_not_removed_from_a_cluster(tmp_path, argument, 
     script = REPOSITORY / "debian/ocf-aws-postgresql.prerm"
     done = run(script, argument, CIB_file=tmp_path / "cib")
     assert (done.returncode != 0, "with one command" in done.stderr) == (is_refused, is_refused)
+
+
+def test_corosync_does_not_depend_on_the_program_that_has_moved(tmp_path):
+    drop_in = tmp_path / "etc/systemd/system/corosync.service.d/postgresql.conf"
+    write(drop_in, release.file(release.FIFTH, "agents/postgresql/hooks/postgresql-rejoin.conf"))
+    for _ in range(2):
+        done = run(REPOSITORY / "debian/ocf-aws.postinst", "configure", DPKG_ROOT=tmp_path)
+        assert done.returncode == 0, done.stderr
+    assert "\nExecStartPre=-/usr/libexec/ocf-aws/postgresql rejoin\n" in drop_in.read_text()
 
 
 def test_node_without_a_cluster_is_upgraded(node):
