@@ -5,6 +5,7 @@
 #include "base/parse.h"
 #include "base/program.h"
 #include "base/text.h"
+#include "server/former.h"
 #include "server/life.h"
 #include "server/look.h"
 #include "server/sql.h"
@@ -216,6 +217,8 @@ replica_detach(const struct replica *r, struct err *e)
     OCF_PROCESSES struct processes all = {};
 
     TRY(file_remove(s, PASSWORD_FILE(s), e));
+    /* If this fails, the next start names the missing file. */
+    (void)!former_drop_includes(r, nullptr);
     TRY(set_source(s, DETACHED, e));
     if (postmaster_find(s).state == POSTMASTER_ABSENT) {
         return 0;
@@ -232,6 +235,12 @@ replica_detach(const struct replica *r, struct err *e)
         }
     }
     return 0;
+}
+
+int
+replica_keep_source(const struct replica *r, const char *setting, struct err *e)
+{
+    return set_source(r->server, setting, e);
 }
 
 int
@@ -267,12 +276,10 @@ name_wrong_setting(const char *output, struct err *e)
 }
 
 int
-replica_start(const struct replica *r, struct err *e)
+replica_check_settings(const struct replica *r, struct err *e)
 {
     const struct server *s = r->server;
     OCF_BUF struct buf source = BUF_INIT(SMALL_FILE_MAX);
-    struct server brief = *s;
-    struct err why = {};
 
     if (OWNER_RUN(s, &source, e, PATH("%s/postgres", s->programs), "-C", "primary_conninfo", "-D",
                   s->data) < 0) {
@@ -288,6 +295,17 @@ replica_start(const struct replica *r, struct err *e)
         (void)err_add_detail(e, "include_if_exists '%s'", SOURCE_FILE(s));
         return err_advise(e, "run: ocf-aws repair SERVICE");
     }
+    return 0;
+}
+
+int
+replica_start(const struct replica *r, struct err *e)
+{
+    const struct server *s = r->server;
+    struct server brief = *s;
+    struct err why = {};
+
+    TRY(replica_check_settings(r, e));
     TRY(data_set_for_standby(s, true, e));
     TRY(server_launch(s, (const char *const[]){nullptr}, e));
     brief.deadline = deadline_cap(s->deadline, SHORT_RECOVERY_MS);

@@ -40,6 +40,9 @@ int replica_compare_records(const struct replica *r, const char *address, const 
 int replica_admit(const struct replica *r, const char *address, const char *label,
                   struct err *e) OCF_MUST_CHECK;
 
+/*! \brief Let a standby keep the line with primary_conninfo that an earlier version has given it. */
+int replica_keep_source(const struct replica *r, const char *setting, struct err *e) OCF_MUST_CHECK;
+
 /*! \brief Give an admitted standby the present password of its node. */
 int replica_renew_password(const struct replica *r, const char *address,
                            struct err *e) OCF_MUST_CHECK;
@@ -54,6 +57,9 @@ int replica_detach(const struct replica *r, struct err *e) OCF_MUST_CHECK;
 int replica_let_commit_alone(const struct replica *r, bool is_alone, struct err *e) OCF_MUST_CHECK;
 
 bool replica_commits_alone(const struct replica *r);
+
+/*! \brief Fail unless a detached server takes its source and its waiting from the agent. */
+int replica_check_settings(const struct replica *r, struct err *e) OCF_MUST_CHECK;
 
 /*! \brief Start a detached standby, and give a short recovery the time to end. */
 int replica_start(const struct replica *r, struct err *e) OCF_MUST_CHECK;

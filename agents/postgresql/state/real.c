@@ -218,6 +218,8 @@ start_primary(struct node *n)
 {
     const struct server *s = &world_of(n)->server;
 
+    /* With the node.conf of an old snapshot, its commits would never wait. */
+    TRY(replica_check_settings(&world_of(n)->replica, n->e));
     TRY(data_set_for_standby(s, false, n->e));
     TRY(server_launch(s, (const char *const[]){nullptr}, n->e));
     return server_await(s, nullptr, n->e);
