@@ -225,7 +225,11 @@ command_print_parameters(struct host *h, const char *const arguments[])
         return;
     }
     say(pool_format("bindir=%s\nnodes=%s", s->programs, s->nodes));
+    if (host_has_regions(h)) {
+        say(pool_format("remote_nodes=%s\nticket=%s", s->remote, s->ticket));
+    }
+    /* pcs and crmsh refuse a second resource with the same pgdata. */
     if (strcmp(arguments[0], "db-copy") == 0) {
-        say(pool_format("pgdata=%s", s->data));
+        say(pool_format("pgdata=%s/\ncopy_of=db", s->data));
     }
 }
