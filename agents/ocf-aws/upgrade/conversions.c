@@ -73,7 +73,8 @@ const struct conversion conversions[N_OUTDATED] = {
     [OUTDATED_REPLICATION_FILES] =
         {
             {"convert node.conf, and remove the former agent's files and the drop-in of Corosync",
-             "node.conf を変換し、以前のエージェントのファイルと Corosync のドロップインを削除する"},
+             "node.conf を変換し、以前のエージェントのファイルと Corosync "
+             "のドロップインを削除する"},
             .apply = replication_convert_files,
             .is_early = true,
         },

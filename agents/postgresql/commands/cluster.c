@@ -125,12 +125,18 @@ cluster_has_database(struct host *h)
     return cluster_agent(h) != nullptr;
 }
 
-void
-cluster_require_converted(struct host *h)
+bool
+cluster_has_former_agent(struct host *h)
 {
     const char *agent = cluster_agent(h);
 
-    if (agent != nullptr && pool_has_word("pgsql pgsqlms", agent)) {
+    return agent != nullptr && pool_has_word("pgsql pgsqlms", agent);
+}
+
+void
+cluster_require_converted(struct host *h)
+{
+    if (cluster_has_former_agent(h)) {
         REFUSE("The database has the agent of an earlier version. Run: ocf-aws upgrade",
                "データベースは以前のバージョンのエージェントを使っています。次を実行してください: "
                "ocf-aws upgrade");

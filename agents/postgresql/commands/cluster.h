@@ -29,7 +29,10 @@ const char *cluster_agent(struct host *h);
 /*! \brief Whether the stored CIB has the resource db. */
 bool cluster_has_database(struct host *h);
 
-/*! \brief Refuse if the resource db has the agent of an earlier version. */
+/*! \brief Whether the resource db has the agent of an earlier version. */
+bool cluster_has_former_agent(struct host *h);
+
+/*! \brief Refuse if it has. */
 void cluster_require_converted(struct host *h);
 
 /*! \brief False also if the cluster does not run. */

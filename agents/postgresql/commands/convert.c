@@ -5,9 +5,14 @@
 #include "cluster/node_attribute.h"
 #include "commands/cluster.h"
 #include "commands/former_files.h"
+#include "commands/own_files.h"
 #include "commands/run.h"
+#include "commands/set_up.h"
 #include "server/config.h"
 #include "state/attributes.h"
+
+#include <fcntl.h>
+#include <sys/file.h>
 
 /* REPLICATION_CONVERTED of ocf-aws. */
 #define CONVERTED "db-converted"
@@ -49,7 +54,7 @@ was_promoted(struct host *h, const struct cib *c)
 static void
 require_unset(struct host *h, const char *file, const char *name)
 {
-    const char *path = pool_format("%s/%s", h->data, file);
+    const char *path = IN_DATA(h, file);
     OCF_BUF struct buf lines = BUF_INIT(SMALL_FILE_MAX);
 
     must(h, config_find(h->server, path, name, &lines, &h->e));
@@ -65,9 +70,9 @@ examine(struct host *h, const struct cib *c)
     struct found f = {.is_offered = cib_score(permanent(h, c, "master-db")) > 0};
     enum volume_state volumes = VOLUMES_OWN;
 
-    if (!file_exists(h->server, OWN_DIRECTORY "/node.conf")) {
-        REFUSE("There is no " OWN_DIRECTORY "/node.conf. Mount its volume.",
-               OWN_DIRECTORY "/node.conf がありません。ボリュームをマウントしてください。");
+    if (!file_exists(h->server, NODE_FILE)) {
+        REFUSE("There is no " NODE_FILE ". Mount its volume.",
+               NODE_FILE " がありません。ボリュームをマウントしてください。");
     }
     require_unset(h, "postgresql.conf", "primary_conninfo");
     require_unset(h, "postgresql.auto.conf", "primary_conninfo");
@@ -83,19 +88,16 @@ examine(struct host *h, const struct cib *c)
     }
     must(h, DO(&h->node, review_volumes, &volumes));
     if (!was_promoted(h, c) || volumes == VOLUMES_RESTORED) {
-        REFUSE("The database on %s accepts writes, but the cluster has not promoted this data. "
-               "Stop it, and run this command again: runuser -u postgres -- %s -D %s stop",
-               "%s のデータベースは書き込みを受け付けていますが、クラスターが昇格させたデータでは"
-               "ありません。停止してから、もう一度実行してください: runuser -u postgres -- %s -D %s "
-               "stop",
-               h->name, host_program(h, "pg_ctl"), h->data);
+        REFUSE(
+            "The database on %s accepts writes, but the cluster has not promoted this data. "
+            "Stop it, and run this command again: runuser -u postgres -- %s -D %s stop",
+            "%s のデータベースは書き込みを受け付けていますが、クラスターが昇格させたデータでは"
+            "ありません。停止してから、もう一度実行してください: runuser -u postgres -- %s -D %s "
+            "stop",
+            h->name, host_program(h, "pg_ctl"), h->data);
     }
-    const char *awaited = host_ask(h, nullptr, "SHOW synchronous_standby_names");
-
-    if (awaited == nullptr) {
-        fail_with(&h->e);
-    }
-    f.commits_alone = host_is_pair(h) && awaited[0] == '\0';
+    f.commits_alone =
+        host_is_pair(h) && must_ask(h, nullptr, "SHOW synchronous_standby_names")[0] == '\0';
     return f;
 }
 
@@ -110,11 +112,11 @@ hold_clones(struct host *h, const struct cib *c)
          *clone != nullptr; clone++) {
         const char *id = cib_attribute(*clone, "id");
 
-        (void)RUN(h, "cibadmin", "--modify", "--xml-text",
-                  pool_format("<clone id='%s'><meta_attributes id='%s-convert' score='INFINITY'>"
-                              "<nvpair id='%s-convert-maintenance' name='maintenance' value='true'/>"
-                              "</meta_attributes></clone>",
-                              id, id, id));
+        RUN(h, "cibadmin", "--modify", "--xml-text",
+            pool_format("<clone id='%s'><meta_attributes id='%s-convert' score='INFINITY'>"
+                        "<nvpair id='%s-convert-maintenance' name='maintenance' value='true'/>"
+                        "</meta_attributes></clone>",
+                        id, id, id));
     }
     cluster_settle(h);
 }
@@ -129,11 +131,11 @@ keep_source(struct host *h)
     OCF_BUF struct buf setting = BUF_INIT(SMALL_FILE_MAX);
 
     if (host_is_pair(h)) {
-        must(h, replica_admit(h->replica, h->world.addresses[1 - h->node.self], "uncompared", &h->e));
+        must(h,
+             replica_admit(h->replica, h->world.addresses[1 - h->node.self], "uncompared", &h->e));
         return;
     }
-    must(h,
-         config_find(h->server, OWN_DIRECTORY "/node.conf", "primary_conninfo", &setting, &h->e));
+    must(h, config_find(h->server, NODE_FILE, "primary_conninfo", &setting, &h->e));
     must(h, setting.len == 0 ? 0 : replica_keep_source(h->replica, buf_str(&setting), &h->e));
 }
 
@@ -189,6 +191,15 @@ convert_attributes(struct host *h, const struct found *f)
 
 /* --- the commands --- */
 
+/* The last monitor of the former db-copy may still be rewinding the data, in the background. */
+static bool
+has_watch_ended(struct host *)
+{
+    OCF_CLOSE int fd = open("/run/ocf-aws-postgresql-watch.lock", O_RDONLY | O_CLOEXEC);
+
+    return fd < 0 || flock(fd, LOCK_EX | LOCK_NB) == 0;
+}
+
 void
 command_convert(struct host *h, const char *const[])
 {
@@ -205,6 +216,8 @@ command_convert(struct host *h, const char *const[])
         (void)examine(h, c);
         begin_changes();
         hold_clones(h, c);
+        await(h, has_watch_ended,
+              TEXT("The former db-copy is still busy", "以前の db-copy の処理が終わりません"));
         /* The agent of 0.2.0 is still installed, and may have acted until now. */
         const struct found f = examine(h, cluster_cib(h));
 

@@ -6,15 +6,12 @@
 #include "commands/run.h"
 #include "server/config.h"
 #include "server/former.h"
-#include "server/processes.h"
+#include "server/life.h"
 
-#include <errno.h>
 #include <fnmatch.h>
 #include <signal.h>
-#include <stdio.h>
 #include <sys/stat.h>
 
-#define NODE_CONF OWN_DIRECTORY "/node.conf"
 /* PAF has found its programs here. */
 #define WRAPPERS "/srv/postgresql-bin"
 /* The scripts of 0.2.0 are kept here, because operators may have changed more than the settings. */
@@ -108,7 +105,8 @@ former_read_settings(struct host *h)
         return true;
     }
     const char *head = script_settings(h);
-    const char **values = host_evaluate(h, FORMER_SCRIPT, head, ARGV("own", "replicated", "password"));
+    const char **values =
+        host_evaluate(h, FORMER_SCRIPT, head, ARGV("own", "replicated", "password"));
     const char *places = pool_format("%s %s", values[0], values[1]);
     const char *wanted = OWN_DIRECTORY " " STATE_DIRECTORY "/replicated";
 
@@ -120,17 +118,17 @@ former_read_settings(struct host *h)
     }
     host_take_settings(h, FORMER_SCRIPT, head);
     h->password = password_in_use(h, values[2]);
-    check_settings(h);
+    check_own_settings(h);
     return true;
 }
 
-/* check_settings() has shown that no value has a quote. */
+/* check_own_settings() has shown that no value has a quote. */
 static void
 store_settings(struct host *h)
 {
     const struct settings *s = &h->settings;
 
-    (void)RUN(h, "install", "-d", "-m", "755", "/etc/ocf-aws");
+    RUN(h, "install", "-d", "-m", "755", "/etc/ocf-aws");
     write_secret(h, PASSWORD_FILE, pool_format("%s\n", h->password));
     must(h, root_file_replace(
                 SETTINGS_FILE,
@@ -149,7 +147,7 @@ static void
 save_script(struct host *h, const char *path)
 {
     if (is_script(path)) {
-        (void)RUN(h, "install", "-d", "-m", "700", SAVED_SCRIPTS);
+        RUN(h, "install", "-d", "-m", "700", SAVED_SCRIPTS);
         write_secret(h, pool_format(SAVED_SCRIPTS "%s", strrchr(path, '/')), read_script(h, path));
     }
 }
@@ -159,9 +157,9 @@ convert_root_files(struct host *h)
 {
     if (exists(FORMER_DROP_IN)) {
         root_remove(h, FORMER_DROP_IN);
-        (void)RUN(h, "systemctl", "daemon-reload");
+        RUN(h, "systemctl", "daemon-reload");
     }
-    (void)RUN(h, "rm", "-rf", "--one-file-system", WRAPPERS);
+    RUN(h, "rm", "-rf", "--one-file-system", WRAPPERS);
     for (size_t i = 0; i < ARRAY_LEN(hooks); i++) {
         save_script(h, hooks[i]);
         root_remove(h, hooks[i]);
@@ -169,7 +167,7 @@ convert_root_files(struct host *h)
     /* A link keeps the path working for the operators' own procedures. */
     if (is_script(FORMER_SCRIPT)) {
         save_script(h, FORMER_SCRIPT);
-        (void)RUN(h, "ln", "-sfT", "/usr/libexec/ocf-aws/postgresql", FORMER_SCRIPT);
+        RUN(h, "ln", "-sfT", "/usr/libexec/ocf-aws/postgresql", FORMER_SCRIPT);
     }
 }
 
@@ -180,8 +178,8 @@ has_former_node_conf(struct host *h)
 {
     OCF_BUF struct buf includes = BUF_INIT(SMALL_FILE_MAX);
 
-    must(h, config_find(h->server, NODE_CONF, "include_if_exists", &includes, &h->e));
-    return file_exists(h->server, NODE_CONF) &&
+    must(h, config_find(h->server, NODE_FILE, "include_if_exists", &includes, &h->e));
+    return file_exists(h->server, NODE_FILE) &&
            strstr(buf_str(&includes), "'" RUN_DIRECTORY "/ocf-aws-5432.conf'") == nullptr;
 }
 
@@ -193,7 +191,7 @@ convert_node_conf(struct host *h)
     const char *kept = "";
     const char *comment = "";
 
-    must(h, file_read(h->server, NODE_CONF, &text, &h->e));
+    must(h, file_read(h->server, NODE_FILE, &text, &h->e));
     char *lines = text.data;
 
     for (const char *line = nullptr; (line = next_line(&lines)) != nullptr;) {
@@ -206,7 +204,7 @@ convert_node_conf(struct host *h)
             comment = "";
         }
     }
-    must(h, file_replace(h->server, NODE_CONF,
+    must(h, file_replace(h->server, NODE_FILE,
                          pool_format("%s%s%s", kept, comment, replication_settings(h)), &h->e));
 }
 
@@ -233,7 +231,7 @@ former_files_convert(struct host *h)
     for (size_t i = 0; host_is_pair(h) && i < ARRAY_LEN(pair_files); i++) {
         must(h, file_remove(h->server, pair_files[i], &h->e));
     }
-    must(h, former_drop_includes(h->replica, &h->e));
+    must(h, former_drop_includes(h->server, OWN_DIRECTORY, &h->e));
     server_signal(h->server, SIGHUP);
     equip(h);
     convert_root_files(h);

@@ -5,9 +5,12 @@
  */
 #include "checks/checks.h"
 #include "commands/cluster.h"
+#include "commands/convert.h"
 #include "commands/first.h"
+#include "commands/former_files.h"
 #include "commands/import.h"
 #include "commands/prepare.h"
+#include "commands/repair.h"
 #include "commands/repair_role.h"
 #include "commands/resume.h"
 #include "commands/secure.h"
@@ -62,6 +65,9 @@ static const struct command {
     {"resume", 0, 1, SETTINGS | CONVERTED | MEMBER | FORCE, resume},
 
     /* Upgrades. */
+    {"convert", 0, 0, 0, command_convert},
+    {"print-parameters", 1, 1, 0, command_print_parameters},
+    {"repair", 0, 0, CONVERTED, command_repair},
 
     /* Two regions. */
 
@@ -79,8 +85,6 @@ static const char usage[] =
     "  standby ADDRESS          copy the active database into the empty data directory\n"
     "  resume [--force]         promote this database if none is; --force gives up commits that it "
     "lacks\n"
-    "  migrate                  on each of two nodes: replace the scripts in /srv by the installed "
-    "programs\n"
     "  secure                   on each node: admit only nodes for replication, and protect the "
     "socket\n"
     "  repair-role              on the active node: restore the password and the rights of "
@@ -143,6 +147,14 @@ main(int argc, char **argv)
     }
     if (geteuid() != 0) {
         FAIL("Run %s as root.", "%s は root で実行してください。", argv[0]);
+    }
+    /* Corosync would not start if this call failed. */
+    if (strcmp(name, "rejoin") == 0 && !is_verb() && access(FORMER_DROP_IN, F_OK) == 0) {
+        SAY("the database stays as it is, because this node has files of an earlier version; "
+            "see: ocf-aws status",
+            "このノードには以前のバージョンのファイルがあるため、データベースは変更しません。"
+            "ocf-aws status を確認してください");
+        return 0;
     }
     host_open(&h, talk_open());
     provide(&h, c);

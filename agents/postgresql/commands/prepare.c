@@ -8,6 +8,7 @@
 #include "commands/copy.h"
 #include "commands/directory.h"
 #include "commands/first.h"
+#include "commands/former_files.h"
 #include "commands/import.h"
 #include "commands/own_files.h"
 #include "commands/run.h"
@@ -250,7 +251,10 @@ command_prepare(struct host *h, const char *const[])
     } else if (is_prepared_otherwise(h)) {
         record_prepared(h);
     }
-    /* UPGRADE: convert_files */
+    /* The data of a removed service may be from an earlier version. */
+    if (former_files_exist(h)) {
+        former_files_convert(h);
+    }
     const bool is_managed = cluster_has_database(h);
 
     /* The data may be older than this instance, or than the configuration that the cluster gets. */
@@ -363,7 +367,9 @@ command_plan(struct host *h, const char *const arguments[])
         if (access_is_restricted(h)) {
             access_require_admitted_source(h);
         }
-        /* UPGRADE: has_former_files */
+        if (former_files_exist(h)) {
+            say("~ " NODE_FILE " and the former agent's files: converted for ocf:aws:postgresql");
+        }
     }
     if (access(HAD_DATA_FILE, F_OK) < 0) {
         say("+ " HAD_DATA_FILE ": to notice a volume that is not mounted");

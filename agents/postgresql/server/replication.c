@@ -218,7 +218,7 @@ replica_detach(const struct replica *r, struct err *e)
 
     TRY(file_remove(s, PASSWORD_FILE(s), e));
     /* If this fails, the next start names the missing file. */
-    (void)!former_drop_includes(r, nullptr);
+    (void)!former_drop_includes(s, r->directory, nullptr);
     TRY(set_source(s, DETACHED, e));
     if (postmaster_find(s).state == POSTMASTER_ABSENT) {
         return 0;

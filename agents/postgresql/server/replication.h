@@ -40,7 +40,8 @@ int replica_compare_records(const struct replica *r, const char *address, const 
 int replica_admit(const struct replica *r, const char *address, const char *label,
                   struct err *e) OCF_MUST_CHECK;
 
-/*! \brief Let a standby keep the line with primary_conninfo that an earlier version has given it. */
+/*! \brief Let a standby keep the line with primary_conninfo that an earlier version has given it.
+ */
 int replica_keep_source(const struct replica *r, const char *setting, struct err *e) OCF_MUST_CHECK;
 
 /*! \brief Give an admitted standby the present password of its node. */
