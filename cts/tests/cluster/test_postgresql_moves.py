@@ -9,11 +9,11 @@ import pytest
 from harness.clusters import failures
 from harness.lab_names import lab_name
 from harness.postgresql_two_nodes import switch
-from harness.postgresql_version import programs
 from harness.replicated_postgresql import (
     CLONE,
     SETTLE_S,
     Writer,
+    active_node,
     wait_healthy,
     written_cluster,
 )
@@ -23,14 +23,7 @@ from lab.state import LabError, until
 pytestmark = pytest.mark.long
 
 Cluster = tuple[Lab, Writer]
-# The agent of two nodes promotes with pg_ctl.
-BREAK_PROMOTION = r"""
-mkdir /srv/real; cp "$0/pg_ctl" /srv/real; ln -s "$0/postgres" /srv/real
-printf '#!/bin/sh\ncase $* in *promote) exit 1 ;; esac; exec /srv/real/pg_ctl "$@"' >/srv/broken
-chmod 755 /srv/broken; mount --bind /srv/broken "$0/pg_ctl"
-"""
 SIGNAL = "/srv/postgresql/promote"
-BLOCK_PROMOTION = f"mkdir {SIGNAL}"
 
 
 @pytest.fixture(scope="module", params=[2, 3])
@@ -56,11 +49,8 @@ def settle(lab: Lab) -> None:
     lab.exec("n1", "crm_resource", "--wait", timeout_s=SETTLE_S)
 
 
-def move(lab: Lab, active: str, target: str) -> None:
-    if len(lab.topology.nodes) == 2:
-        change(lab, "--ban", "--node", active)
-    else:
-        change(lab, "--move", "--promoted", "--node", target)
+def move(lab: Lab, target: str) -> None:
+    change(lab, "--move", "--promoted", "--node", target)
 
 
 def server(cluster: Cluster) -> str:
@@ -75,11 +65,21 @@ def server(cluster: Cluster) -> str:
 
 def test_former_active_database_follows(cluster: Cluster) -> None:
     lab, writer = cluster
-    active, standby = roles(lab)
-    move(lab, active, standby)
+    _active, standby = roles(lab)
+    move(lab, standby)
     writer.wait_served_by(standby)
     change(lab, "--clear")
     assert (server(cluster), failures(lab)) == (standby, [])
+
+
+def test_banned_database_follows_when_the_ban_ends(cluster: Cluster) -> None:
+    lab, _writer = cluster
+    active = wait_healthy(lab)
+    change(lab, "--ban", "--node", active)
+    until(lambda: active_node(lab) not in (None, active), SETTLE_S, "another active database", 1)
+    change(lab, "--clear")
+    assert server(cluster) != active
+    assert failures(lab) == []
 
 
 def test_move_that_ends_before_the_promotion_leaves_an_active_database(cluster: Cluster) -> None:
@@ -117,12 +117,11 @@ def are_online(lab: Lab) -> bool:
 
 def test_other_database_is_promoted_after_a_failed_promotion(cluster: Cluster) -> None:
     lab, _writer = cluster
-    active, standby = roles(lab)
-    is_pair = len(lab.topology.nodes) == 2
-    lab.exec(standby, "sh", "-ec", BREAK_PROMOTION if is_pair else BLOCK_PROMOTION, programs())
-    move(lab, active, standby)
+    _active, standby = roles(lab)
+    lab.exec(standby, "mkdir", SIGNAL)
+    move(lab, standby)
     until(lambda: failures(lab), SETTLE_S, "the promotion to fail")
     change(lab, "--clear")
     assert server(cluster) != standby
-    lab.exec(standby, *(["umount", f"{programs()}/pg_ctl"] if is_pair else ["rmdir", SIGNAL]))
+    lab.exec(standby, "rmdir", SIGNAL)
     change(lab, "--cleanup")
