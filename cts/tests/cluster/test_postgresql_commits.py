@@ -158,8 +158,8 @@ class TestTwoNodes:
             lab.kill(node)
         lab.restore(active, snapshot)
         lab.repair()
-        for node in (active, standby):
-            two.wait_refusal(node, "resume")
+        two.wait_refusal(active, f"{standby} has newer data")
+        two.wait_refusal(standby, "resume db --force")
         lab.exec(standby, SCRIPT, "resume", "--force")
         assert two.check() == standby
         two.roles()
