@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "params.h"
 
+#include "actions/site.h"
 #include "base/netif.h"
 #include "state/published.h"
 
@@ -94,6 +95,36 @@ static const struct param rows[] = {
                   "has all commits. It must be on the volume of the data, outside its directory.",
                   "2 ノード構成で、相手ノードに全コミットがあるかどうかを記録するディレクトリ。"
                   "データと同じボリュームで、データディレクトリの外に置きます。"}},
+    {.name = "remote_nodes",
+     .type = PARAM_STRING,
+     .flags = PARAM_ASCII,
+     .offset = offsetof(struct params, remote_nodes),
+     .shortdesc = {"Nodes of the other region", "もう一方のリージョンのノード"},
+     .longdesc =
+         {"With two nodes in each of two regions, the addresses of the other region's nodes, "
+          "separated by spaces. The database is not promoted if that region has taken over.",
+          "2 リージョンに 2 "
+          "ノードずつ配置する場合に、もう一方のリージョンのノードのアドレスを空白で区切って指定しま"
+          "す。そのリージョンが引き継いでいる場合、データベースは昇格しません。"}},
+    {.name = "ticket",
+     .type = PARAM_STRING,
+     .flags = PARAM_ASCII,
+     .default_text = "db",
+     .offset = offsetof(struct params, ticket),
+     .shortdesc = {"Ticket of the active region", "稼働中のリージョンのチケット"},
+     .longdesc = {"With remote_nodes, the ticket that ocf-aws take-over grants.",
+                  "remote_nodes を指定する場合に、ocf-aws take-over が付与するチケット。"}},
+    {.name = "copy_of",
+     .type = PARAM_STRING,
+     .flags = PARAM_ASCII,
+     .offset = offsetof(struct params, copy_of),
+     .shortdesc = {"Resource of the database", "データベースのリソース"},
+     .longdesc = {"With remote_nodes, a second resource, which is a plain clone, names that of the "
+                  "database here. It replicates from the active region while this one is passive, "
+                  "and decides on which nodes the database may run.",
+                  "remote_nodes を指定する場合に、2 つ目のリソース (通常のクローン) "
+                  "でデータベースのリソース名を指定します。このリソースは、待機中の間は稼働中のリー"
+                  "ジョンからレプリケーションし、データベースを動かせるノードを決めます。"}},
     {},
 };
 
@@ -145,6 +176,52 @@ read_nodes(struct params *p, struct world *w, struct node *n, struct err *e)
 }
 
 static int
+read_remote_nodes(const struct params *p, struct world *w, const struct node *n, struct err *e)
+{
+    bool is_valid = n->n == PEER_REMOTE;
+
+    w->ticket = p->ticket;
+    for (const char *list = p->remote_nodes; is_valid;) {
+        OCF_FREE char *item = param_next_item(&list);
+        struct addr address;
+
+        if (item == nullptr) {
+            break;
+        }
+        is_valid = n->n + w->n_remote < PEERS_MAX && addr_parse(item, &address);
+        if (is_valid) {
+            (void)addr_text(&address, w->addresses[n->n + w->n_remote++]);
+        }
+    }
+    return is_valid && w->n_remote > 0 ? 0
+                                       : err_set(e, ERR_PARAM,
+                                                 "remote_nodes=\"%.200s\": allowed are up to %zu "
+                                                 "addresses, with two nodes in nodes",
+                                                 p->remote_nodes, PEERS_MAX - PEER_REMOTE);
+}
+
+static int
+read_all_nodes(struct params *p, struct world *w, struct node *n, struct err *e)
+{
+    TRY(p->nodes == nullptr ? 0 : read_nodes(p, w, n, e));
+    if (p->remote_nodes != nullptr) {
+        return read_remote_nodes(p, w, n, e);
+    }
+    return p->copy_of == nullptr
+               ? 0
+               : err_set(e, ERR_PARAM, "copy_of needs the parameter remote_nodes");
+}
+
+static int
+check_name(const char *name, const char *value, struct err *e)
+{
+    return value == nullptr || strspn(value, NAME_CHARACTERS) == strlen(value)
+               ? 0
+               : err_set(e, ERR_PARAM, "%s=\"%.200s\": allowed are letters, digits and ._-", name,
+                         value);
+}
+
+static int
 check_path(const char *name, const char *value, bool is_plain, struct err *e)
 {
     if (value == nullptr ||
@@ -178,10 +255,16 @@ params_check(struct ocf_ctx *ctx, struct err *e)
     TRY(check_path("logfile", p->log, false, e));
     TRY(check_path("node_directory", p->node_directory, true, e));
     TRY(check_path("state_directory", p->state_directory, true, e));
-    TRY(p->nodes == nullptr ? 0 : read_nodes(p, &(struct world){}, &(struct node){}, e));
+    TRY(check_name("ticket", p->ticket, e));
+    TRY(check_name("copy_of", p->copy_of, e));
+    TRY(read_all_nodes(p, &(struct world){}, &(struct node){}, e));
     /* Only the cluster says what kind of resource this is. */
     if (ctx->operation != OCF_OP_START || !ocf_is_run_by_cluster()) {
         return 0;
+    }
+    if (p->copy_of != nullptr) {
+        return is_promotable ? err_set(e, ERR_PARAM, "with copy_of, allowed is only a plain clone")
+                             : 0;
     }
     if (p->nodes == nullptr && is_promotable) {
         return err_set(e, ERR_PARAM, "a promotable clone needs the parameter nodes");
@@ -213,7 +296,7 @@ params_apply(struct ocf_ctx *ctx, struct world *w, struct node *n, struct err *e
         .user = p->user,
         .port = p->port,
         .deadline = ctx->deadline};
-    TRY(p->nodes == nullptr ? 0 : read_nodes(p, w, n, e));
+    TRY(read_all_nodes(p, w, n, e));
     w->replica = (struct replica){.server = &w->server,
                                   .name = n->n > 0 && n->self != NO_MEMBER ? n->names[n->self] : "",
                                   .directory = p->node_directory,

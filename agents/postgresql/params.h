@@ -14,6 +14,9 @@ struct params {
     const char *nodes; /* nullptr for a plain resource */
     const char *node_directory;
     const char *state_directory;
+    const char *remote_nodes; /* nullptr in a single region */
+    const char *ticket;
+    const char *copy_of; /* nullptr for the resource of a database */
     uint16_t port;
     /* No parameters: the texts to which the members of a node point. */
     char names[NODES_MAX][64];

@@ -7,13 +7,16 @@
  *   actions/  the actions of a clone, as lists of effects
  *   server/   the only code that touches PostgreSQL
  *   state/    the effects on a real node: its server, its notes and its attributes
+ *   regions/  the further effects of a node in one of two regions
  */
 #include "base/log.h"
 #include "check/check.h"
 #include "params.h"
 #include "plain.h"
 #include "replicated.h"
+#include "server/socket.h"
 #include "state/real.h"
+#include "watcher.h"
 
 #include <crm/common/results.h>
 
@@ -43,11 +46,14 @@ prepare(struct ocf_ctx *ctx, struct world *w, struct node *n)
         return err_set(n->e, ERR_PARAM_LOCAL, "nodes=\"%.200s\" lacks this node", p->nodes);
     }
     TRY(owner_find(&w->server, n->e));
+    if (ctx->operation == OCF_OP_START || ctx->operation == OCF_OP_MONITOR) {
+        socket_restore_link(&w->server);
+    }
     if (ctx->operation != OCF_OP_START) {
         return 0;
     }
     TRY(require_installed(&w->server, n->e));
-    if (!file_exists(&w->server, PATH("%s/PG_VERSION", w->server.data))) {
+    if (p->copy_of == nullptr && !file_exists(&w->server, PATH("%s/PG_VERSION", w->server.data))) {
         (void)err_set(n->e, ERR_NOT_FOUND, "%s has no database that %s can read", w->server.data,
                       w->server.user);
         return err_advise(n->e, "check that its volume is mounted");
@@ -78,6 +84,25 @@ act_unprepared(struct ocf_ctx *ctx, struct world *w, const struct err *e)
     return result_exit_code_of_error(e->code);
 }
 
+/* Even a node that cannot have the database must leave a server alone that this one has not
+ * started. */
+static int
+act_as_watcher(struct ocf_ctx *ctx, struct node *db)
+{
+    struct world *w = world_of(db);
+    struct ocf_ctx of_db = *ctx;
+
+    db->resource = of_db.instance = ((const struct params *)ctx->params)->copy_of;
+    w->ctx = &of_db;
+    const bool is_prepared = prepare(&of_db, w, db) == 0;
+    const int code = is_prepared || ctx->operation != OCF_OP_START
+                         ? watcher_act(ctx, is_prepared ? db : nullptr)
+                         : act_unprepared(ctx, w, db->e);
+
+    w->ctx = ctx;
+    return code;
+}
+
 static int
 act(struct ocf_ctx *ctx)
 {
@@ -89,6 +114,9 @@ act(struct ocf_ctx *ctx)
                      .now_s = (uint64_t)deadline_wall_s(ctx->deadline),
                      .e = &e};
 
+    if (((const struct params *)ctx->params)->copy_of != nullptr) {
+        return act_as_watcher(ctx, &n);
+    }
     if (prepare(ctx, &w, &n) < 0) {
         return act_unprepared(ctx, &w, &e);
     }

@@ -3,7 +3,11 @@
 #include "replicated.h"
 
 #include "actions/clone.h"
+#include "actions/pair.h"
+#include "actions/site_watch.h"
 #include "base/log.h"
+#include "regions/files.h"
+#include "regions/real.h"
 #include "state/attributes.h"
 #include "state/published.h"
 #include "state/real.h"
@@ -87,16 +91,52 @@ monitor(struct node *n)
     return state == INSTANCE_PROMOTED ? PCMK_OCF_DEGRADED_PROMOTED : PCMK_OCF_DEGRADED;
 }
 
+/* The server of a passive node belongs to the watcher. */
+static int
+act_on_passive(struct node *n)
+{
+    const struct ocf_ctx *ctx = world_of(n)->ctx;
+
+    if (ctx->operation == OCF_OP_MONITOR || ctx->operation == OCF_OP_PROBE) {
+        return PCMK_OCF_NOT_RUNNING;
+    }
+    if (ctx->operation == OCF_OP_STOP || ctx->operation == OCF_OP_NOTIFY) {
+        return PCMK_OCF_OK;
+    }
+    (void)err_set(n->e, ERR_CONFLICT, "this node has only a copy of the active database");
+    (void)err_advise(n->e, "see ocf-aws status");
+    ocf_report(ctx, LOG_ERR, CLIENTS_NOT_HERE, nullptr, n->e);
+    return PCMK_OCF_UNKNOWN_ERROR;
+}
+
+static int
+promote(struct node *n)
+{
+    if (world_of(n)->n_remote > 0) {
+        OCF_REGION struct region r;
+
+        if (site_may_serve(region_open(&r, n, PATH("%s-copy", n->resource)), &(bool){}) < 0) {
+            log_warning("%s", n->e->text);
+            (void)err_set(n->e, ERR_CONFLICT, "this region may no longer be the active one");
+            return err_advise(n->e, "see ocf-aws status");
+        }
+    }
+    return clone_promote(n);
+}
+
 int
 replicated_act(struct node *n)
 {
     static int (*const changes[])(struct node *n) = {[OCF_OP_START] = clone_start,
                                                      [OCF_OP_STOP] = clone_stop,
-                                                     [OCF_OP_PROMOTE] = clone_promote,
+                                                     [OCF_OP_PROMOTE] = promote,
                                                      [OCF_OP_DEMOTE] = clone_demote,
                                                      [OCF_OP_NOTIFY] = notify};
     const struct ocf_ctx *ctx = world_of(n)->ctx;
 
+    if (is_pair(n) && files_is_passive(world_of(n))) {
+        return act_on_passive(n);
+    }
     attributes_watch_daemon(n);
     if (changes[ctx->operation] == nullptr) {
         return monitor(n);

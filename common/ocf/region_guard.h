@@ -8,7 +8,7 @@
  * With a cluster in each of two regions, Pacemaker may start an address after the other region has
  * taken over. The program that looks after the data prevents that. It links itself to
  * /run/ocf-aws-guards/RESOURCE, and in turn asks the agent where AWS leads the clients. The other
- * end is agents/postgresql/facts/clients.sh.
+ * end is agents/postgresql/regions/ways.c.
  */
 
 #define OCF_LOCATION_HERE      "here" /* in the region of this node */

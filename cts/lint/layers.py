@@ -42,8 +42,9 @@ ROOMS: dict[PurePosixPath, dict[str, tuple[str, ...]]] = {
         "actions": ("rules",),
         "server": ("rules",),
         "state": ("actions", "server"),
+        "regions": ("state",),
         "checks": ("server",),
-        "commands": ("state", "checks"),
+        "commands": ("regions", "checks"),
     },
 }
 

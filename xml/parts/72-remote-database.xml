@@ -25,9 +25,27 @@
   <add name="networks" each="a in remote_nodes" value="{a}/32" if="!a@clients !a@ipv6"/>
   <add name="networks" each="a in remote_nodes" value="{a}/128" if="!a@clients a@ipv6"/>
 
-  <resource id="db-copy" agent="ocf:ocf-aws:remote-copy" like="remote-copy" clone="yes" rank="24"
+  <resource id="db-copy" agent="ocf:aws:postgresql" like="remote-copy" clone="yes" rank="24"
     en="Replicates from the active region while this one is passive. `/usr/libexec/ocf-aws/postgresql` depends on the name `db-copy`."
-    ja="このリージョンが待機中の間、稼働中のリージョンからレプリケーションする。`/usr/libexec/ocf-aws/postgresql` は、リソース名 `db-copy` を前提とする。"/>
+    ja="このリージョンが待機中の間、稼働中のリージョンからレプリケーションする。`/usr/libexec/ocf-aws/postgresql` は、リソース名 `db-copy` を前提とする。">
+    <param name="copy_of" value="db"
+      en="The resource looks after the data of `db`, and has the same parameters."
+      ja="`db` のデータを管理するリソースで、パラメーターも同じにする。"/>
+    <param name="bindir" value="{programs}" own="yes"/>
+    <param name="pgdata" value="{volume}/postgresql/" own="yes"
+      en="Without the final slash, pcs and crmsh would refuse a second resource with this directory."
+      ja="末尾のスラッシュがないと、pcs と crmsh は同じディレクトリを持つ 2 つ目のリソースを拒否する。"/>
+    <param name="socketdir" value="{native_sockets}"/>
+    <param name="nodes" value="{nodes}" own="yes"/>
+    <param name="remote_nodes" value="{remote_nodes}" own="yes"/>
+    <param name="ticket" value="{ticket_name}"/>
+  </resource>
+  <resource id="db">
+    <param name="remote_nodes" value="{remote_nodes}" own="yes"
+      en="Before a promotion, the agent asks these nodes whether their region has taken over."
+      ja="エージェントは昇格の前に、相手のリージョンが引き継いでいないかをこれらのノードに確認する。"/>
+    <param name="ticket" value="{ticket_name}"/>
+  </resource>
   <location id="db-only-on-members" resource="db-clone" score="-INFINITY"
     en="Required: `db-copy` sets this attribute if the data of the node is that with which the region has taken over."
     ja="必須。ノードのデータがこのリージョンの引き継いだデータと同じ系統であれば、`db-copy` がこの属性を設定する。">

@@ -77,6 +77,7 @@ rewind_copy(struct site *s, struct survey *v, size_t source, struct relation *r)
     TRY(DO(s, show, SHOWN_UNUSABLE, 0));
     TRY(DO(s, shut_down));
     TRY(DO(s, rewind, source));
+    TRY(DO(s, store_origin, source));
     return restart_copy(s, v, source);
 }
 
@@ -210,9 +211,6 @@ copy_watch(struct site *s, struct survey *v, bool *ret_joins)
         (void)err_set(s->e, ERR_CONFLICT,
                       "the volume of a tablespace was restored, so this node needs a new copy");
         return DO(s, show, SHOWN_UNUSABLE, 0);
-    }
-    if (v->is_recalled && !position_exists(v->copy.received)) {
-        TRY(survey_begin(s, v));
     }
     /* When the other node has taken over, this one must not connect to the old region again. */
     if (v->ticket.is_granted && v->state.source >= PEER_REMOTE && v->state.source != NO_PEER) {

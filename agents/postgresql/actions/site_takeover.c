@@ -3,15 +3,6 @@
 
 /* --- after the grant --- */
 
-static int
-record_next_promotion(struct site *s, const struct survey *v)
-{
-    const struct record_facts f = survey_record_facts(s, v);
-    const struct promotion next = record_promotion(&f, s->now_s);
-
-    return DO(s, store_record, &next);
-}
-
 /*
  * The cluster starts a database as a standby. That may not open if the WAL ends within a
  * transaction with many subtransactions, has a higher max_connections, or if there is the history
@@ -27,7 +18,10 @@ make_startable(struct site *s, struct survey *v)
         return 0;
     }
     TRY(survey_own(s, v));
-    TRY(record_next_promotion(s, v));
+    const struct record_facts f = survey_record_facts(s, v);
+    const struct promotion next = record_promotion(&f, s->now_s);
+
+    TRY(DO(s, store_record, &next));
     return DO(s, complete_recovery, v->data.end);
 }
 
@@ -65,7 +59,6 @@ conclude(struct site *s, struct survey *v, enum takeover_end *ret)
     TRY(DO(s, shut_down));
     TRY(DO(s, store_replicated, false));
     TRY(survey_own(s, v));
-    TRY(is_stray(&v->data.record) ? record_next_promotion(s, v) : 0);
     TRY(DO(s, store_origin, NO_PEER));
     TRY(DO(s, store_lineage, nullptr));
     if (make_startable(s, v) < 0) {

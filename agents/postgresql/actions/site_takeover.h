@@ -29,7 +29,7 @@ enum takeover_end {
 struct takeover {
     bool is_forced;
     bool (*consents)(struct site *s, const struct takeover *t); /* to the loss in the verdict */
-    void (*begins)(struct site *s, const struct takeover *t);   /* the first change follows */
+    void (*begins)(struct site *s, const struct takeover *t);   /* also renews s->now_s */
     void *arg;
     /* The results. */
     enum takeover_end end;

@@ -133,13 +133,12 @@ join(struct site *s, struct survey *v)
     return watch_member(s, v);
 }
 
-/* A change of the ticket soon stops the server of a member, or ends the stream of a copy. */
+/* The loss of the ticket stops the server of a member. Nothing would tell a passive node. */
 static bool
 recalls_ticket(struct site *s, struct survey *v)
 {
-    return v->state.role != SERVER_DOWN && !v->state.has_intent &&
-           DO(s, recall_ticket, &v->ticket) &&
-           (v->state.is_passive ? !v->ticket.is_granted : may_be_member(v));
+    return !v->state.is_passive && v->state.role != SERVER_DOWN && !v->state.has_intent &&
+           DO(s, recall_ticket, &v->ticket) && may_be_member(v);
 }
 
 int

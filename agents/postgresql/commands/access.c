@@ -199,19 +199,6 @@ access_write_rules(struct host *h, const char *others)
 }
 
 const char *
-access_for_cluster(struct host *h)
-{
-    const char *ours = read_complete_rules(h).ours;
-
-    return ours[0] != '\0' ? pool_format(RULE_FOR_AGENT "%s", ours)
-                           : pool_format(RULE_FOR_AGENT "%s%s",
-                                         rules_for("host  replication  " REPLICATION_ROLE,
-                                                   h->settings.active, "reject"),
-                                         rules_for("host  replication,postgres  " REPLICATION_ROLE,
-                                                   h->settings.network, "scram-sha-256"));
-}
-
-const char *
 access_for_networks(const char *networks)
 {
     return rules_for("host     all                   all       ", networks, "scram-sha-256");

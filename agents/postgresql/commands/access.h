@@ -27,9 +27,6 @@ const char *access_other_rules(struct host *h);
 /*! \brief Write pg_hba.conf, with our rules before the others. */
 void access_write_rules(struct host *h, const char *others);
 
-/*! \brief Return the pg_hba.conf of a database that accepts no client. */
-const char *access_for_cluster(struct host *h);
-
 /*! \brief Return rules that admit logins by password from a list of networks. */
 const char *access_for_networks(const char *networks);
 

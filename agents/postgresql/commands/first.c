@@ -7,6 +7,7 @@
 #include "commands/directory.h"
 #include "commands/import.h"
 #include "commands/own_files.h"
+#include "commands/regions.h"
 #include "commands/run.h"
 #include "commands/set_up.h"
 #include "server/life.h"
@@ -128,7 +129,9 @@ first_build(struct host *h)
         import_describe(h);
     }
     must(h, role_equip(h->server, h->password, &h->e));
-    /* REGIONS: found_lineage */
+    if (host_has_regions(h)) {
+        regions_found_lineage(h);
+    }
     stop_database(h);
     /* A former database of this node, or of the original's cluster, may have left these. */
     for (const char *const *path = ARGV(OWN_DIRECTORY "/rewinding", OWN_DIRECTORY "/confirmed",

@@ -196,6 +196,9 @@ host_describe(struct host *h)
     h->params.data = h->settings.data;
     h->params.programs = h->settings.programs;
     h->params.nodes = h->settings.nodes[0] == '\0' ? nullptr : h->settings.nodes;
+    h->params.remote_nodes =
+        h->params.nodes != nullptr && host_has_regions(h) ? h->settings.remote : nullptr;
+    h->params.ticket = h->settings.ticket;
     h->world = (struct world){.ctx = &h->ctx, .repair_error = BUF_INIT(ERR_TEXT_MAX)};
     h->node = (struct node){.effects = &real_effects,
                             .world = &h->world,

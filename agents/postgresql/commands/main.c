@@ -10,11 +10,13 @@
 #include "commands/former_files.h"
 #include "commands/import.h"
 #include "commands/prepare.h"
+#include "commands/regions.h"
 #include "commands/repair.h"
 #include "commands/repair_role.h"
 #include "commands/resume.h"
 #include "commands/secure.h"
 #include "commands/standby.h"
+#include "commands/take_over.h"
 
 #include <stdio.h>
 
@@ -70,6 +72,11 @@ static const struct command {
     {"repair", 0, 0, CONVERTED, command_repair},
 
     /* Two regions. */
+    {"release", 0, 1, SETTINGS | REGIONS | CONVERTED | FORCE, command_release},
+    {"take-over", 0, 1, SETTINGS | REGIONS | CONVERTED | FORCE, command_take_over},
+    {"is-new", 0, 0, SETTINGS | REGIONS, command_is_new},
+    {"begin", 0, 0, SETTINGS | REGIONS | CONVERTED, command_begin},
+    {"may-serve", 0, 0, SETTINGS | REGIONS, command_may_serve},
 
     {},
 };

@@ -11,6 +11,7 @@
 #include "commands/former_files.h"
 #include "commands/import.h"
 #include "commands/own_files.h"
+#include "commands/regions.h"
 #include "commands/run.h"
 #include "commands/set_up.h"
 #include "commands/source.h"
@@ -83,9 +84,8 @@ owes_report(const struct host *h)
 static const char *
 find_active(struct host *h)
 {
-    const size_t member = source_find(h);
+    const size_t member = source_find_anywhere(h);
 
-    /* REGIONS: the other region */
     return member == NO_MEMBER ? nullptr : h->world.addresses[member];
 }
 
@@ -148,7 +148,14 @@ is_founder(struct host *h)
     if (cluster_has_database(h)) {
         return false;
     }
-    /* REGIONS: require_first_region */
+    if (host_has_regions(h)) {
+        regions_require_first(
+            h, ANSWER_UNKNOWN,
+            TEXT("No database was created. Remove " SETTINGS_FILE " and " PASSWORD_FILE
+                 ", and run ocf-aws setup again with --replica.",
+                 "データベースは作成していません。" SETTINGS_FILE " と " PASSWORD_FILE
+                 " を削除し、ocf-aws setup を --replica 付きで再実行してください。"));
+    }
     return true;
 }
 
@@ -222,7 +229,9 @@ fill_empty_node(struct host *h)
         must(h, file_append(h->server, NODE_FILE, "", &h->e));
     }
     write_own_settings(h);
-    /* REGIONS: mark_copied */
+    if (host_has_regions(h)) {
+        regions_mark_copied(h, "");
+    }
     if (is_founder(h)) {
         if (has_import(h)) {
             (void)import_check(h);

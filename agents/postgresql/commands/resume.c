@@ -9,6 +9,20 @@
 constexpr int ATTEMPTS = 20;
 constexpr uint64_t ATTEMPT_MS = 60 * MS_PER_S;
 
+const char *
+resume_describe_torn(void)
+{
+    return TEXT(
+        "The volume of a tablespace was restored alone, so the data is inconsistent. Attach "
+        "the original volume, or use another node. If this database has not run since the "
+        "snapshot, remove %s instead.",
+        "テーブル空間のボリュームだけがリストアされたため、データに整合性がありません。"
+        "元のボリュームをアタッチするか、別のノードを使ってください。"
+        "スナップショットの後にこのデータベースを起動していなければ、代わりに %s "
+        "を削除します。",
+        OWN_DIRECTORY "/tablespace-volumes");
+}
+
 /* Such data is not only old but inconsistent, and its WAL would damage the other nodes. */
 static void
 require_untorn(struct host *h)
@@ -17,14 +31,7 @@ require_untorn(struct host *h)
 
     must(h, DO(&h->node, review_volumes, &volumes));
     if (volumes == VOLUMES_TORN) {
-        REFUSE("The volume of a tablespace was restored alone, so the data is inconsistent. Attach "
-               "the original volume, or use another node. If this database has not run since the "
-               "snapshot, remove %s instead.",
-               "テーブル空間のボリュームだけがリストアされたため、データに整合性がありません。"
-               "元のボリュームをアタッチするか、別のノードを使ってください。"
-               "スナップショットの後にこのデータベースを起動していなければ、代わりに %s "
-               "を削除します。",
-               OWN_DIRECTORY "/tablespace-volumes");
+        refuse(resume_describe_torn());
     }
 }
 

@@ -7,4 +7,7 @@
 /*! \brief The command `resume [--force]`: let the cluster promote the database of this node. */
 void resume(struct host *h, const char *const arguments[]);
 
+/*! \brief Return why data is refused of which only a tablespace was restored. */
+const char *resume_describe_torn(void);
+
 #endif

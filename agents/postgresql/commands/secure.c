@@ -8,12 +8,11 @@
 #include "commands/run.h"
 #include "commands/set_up.h"
 #include "server/life.h"
+#include "server/passive.h"
 #include "server/role.h"
 #include "server/socket.h"
 
 #include <signal.h>
-
-#define PASSIVE_RULES OWN_DIRECTORY "/passive_hba.conf"
 
 /* SQL for an array of the addresses in a list. */
 #define ADDRESSES "array_remove(string_to_array('%s', ' '), '')::inet[]"
@@ -79,8 +78,8 @@ require_tls_if_offered(struct host *h)
 static void
 reload_rules(struct host *h)
 {
-    if (file_exists(h->server, PASSIVE_RULES)) {
-        must(h, file_replace(h->server, PASSIVE_RULES, access_for_cluster(h), &h->e));
+    if (host_is_passive(h)) {
+        must(h, passive_write_rules(h->replica, &h->e));
     }
     server_signal(h->server, SIGHUP);
     /* Commits do not wait for the other region, which connects again. */

@@ -13,25 +13,27 @@ examine(struct host *h, size_t member)
 
     TRY(replica_ask(h->replica, w->addresses[member], &none, (struct position){}, &w->memory, &view,
                     &h->e));
+    /* The names of the other region's nodes are not known here. */
+    const char *name = member < h->node.n ? h->node.names[member] : view.record.node;
     const struct promotion record = review_record(&(struct record_facts){
-        .self = h->node.names[member], .end = view.end, .has_written = true, .own = &view.record});
+        .self = name, .end = view.end, .has_written = true, .own = &view.record});
 
     /* In maintenance mode a stray's own node does not notice. The word of the cluster counts more.
      */
     if (!is_stray(&record) ||
-        (cluster_runs(h) && cluster_has_promoted_on(h, h->node.names[member]))) {
+        (member < h->node.n && cluster_runs(h) && cluster_has_promoted_on(h, name))) {
         return 0;
     }
     return err_set(&h->e, ERR_CONFLICT, "%s: it was promoted outside the cluster",
                    w->addresses[member]);
 }
 
-size_t
-source_find(struct host *h)
+static size_t
+find_among(struct host *h, size_t n)
 {
     const char *reasons = "";
 
-    for (size_t i = 0; i < h->node.n; i++) {
+    for (size_t i = 0; i < n; i++) {
         if (i == h->node.self) {
             continue;
         }
@@ -44,4 +46,16 @@ source_find(struct host *h)
     }
     (void)err_set(&h->e, ERR_NOT_FOUND, "%s", reasons);
     return NO_MEMBER;
+}
+
+size_t
+source_find(struct host *h)
+{
+    return find_among(h, h->node.n);
+}
+
+size_t
+source_find_anywhere(struct host *h)
+{
+    return find_among(h, h->node.n + h->world.n_remote);
 }

@@ -13,4 +13,7 @@
  */
 size_t source_find(struct host *h);
 
+/*! \brief The same, also in the other region. The result is an index of world.addresses. */
+size_t source_find_anywhere(struct host *h);
+
 #endif

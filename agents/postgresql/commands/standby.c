@@ -10,6 +10,7 @@
 #include "commands/hold.h"
 #include "commands/own_files.h"
 #include "commands/prepare.h"
+#include "commands/regions.h"
 #include "commands/rewind.h"
 #include "commands/run.h"
 #include "commands/source.h"
@@ -186,6 +187,33 @@ copy_anew(struct host *h, bool is_in_cluster)
     hand_back(h);
 }
 
+/* The socket of an earlier version moves once the operator has restricted the access. */
+static void
+protect_socket(struct host *h)
+{
+    must(h, (access_is_restricted(h) && !socket_is_moved(h->replica)
+                 ? socket_move
+                 : socket_complete_move)(h->replica, &h->e));
+}
+
+/* The next monitor starts the copy, and repairs it. */
+static void
+restart_passive(struct host *h)
+{
+    regions_hold(h);
+    rewind_require_usable(h);
+    if (directory_is_empty(h->data)) {
+        REFUSE("There is no database in %s. Run: %s",
+               "%s にデータベースがありません。次を実行してください: %s", h->data, verb("discard"));
+    }
+    begin_changes();
+    regions_stop_copy(h);
+    protect_socket(h);
+    SAY("the cluster compares the database with those of both regions; see: ocf-aws status",
+        "クラスターが、このデータベースを両リージョンのデータベースと比較します。ocf-aws status "
+        "を確認してください");
+}
+
 static void
 repair_data(struct host *h, bool is_in_cluster)
 {
@@ -196,10 +224,7 @@ repair_data(struct host *h, bool is_in_cluster)
     hold_stop(h, is_in_cluster);
     hold_bar(h);
     must(h, server_remove_stale_locks(h->server, &h->e));
-    /* The socket of an earlier version moves once the operator has restricted the access. */
-    must(h, (access_is_restricted(h) && !socket_is_moved(h->replica)
-                 ? socket_move
-                 : socket_complete_move)(h->replica, &h->e));
+    protect_socket(h);
     /* The agent may start the database at any time, unless the cluster keeps it stopped. */
     if (source != NO_MEMBER && is_in_cluster && !data_is_new_copy(h->server)) {
         rewind_to(h, source);
@@ -294,8 +319,10 @@ make_standby(struct host *h, bool is_discard)
         begin_changes();
         command_prepare(h, nullptr);
     } else if (host_is_passive(h)) {
-        /* REGIONS: discard, or restart the passive copy; then, if is_in_cluster, hold_unbar(). */
-        FAIL("This node is passive.", "このノードは待機側のリージョンにあります。");
+        (is_discard ? regions_discard : restart_passive)(h);
+        if (is_in_cluster) {
+            hold_unbar(h);
+        }
     } else {
         run_alone(h);
         require_standby(h, is_in_cluster);

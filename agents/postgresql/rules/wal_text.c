@@ -22,8 +22,8 @@ struct wal_memory {
     void *block;
 };
 
-static void *
-keep(struct wal_memory **memory, void *block)
+void *
+wal_memory_keep(struct wal_memory **memory, void *block)
 {
     struct wal_memory *first = NEW(struct wal_memory, 1);
 
@@ -47,7 +47,7 @@ wal_memory_free(struct wal_memory *memory)
 const struct position *
 position_keep(struct wal_memory **memory, struct position p)
 {
-    struct position *copy = keep(memory, NEW(struct position, 1));
+    struct position *copy = wal_memory_keep(memory, NEW(struct position, 1));
 
     *copy = p;
     return copy;
@@ -148,7 +148,7 @@ position_parse(const char *text, struct wal_memory **memory, struct position *re
             return false;
         }
         if (rest != nullptr) {
-            struct position *origin = keep(memory, NEW(struct position, 1));
+            struct position *origin = wal_memory_keep(memory, NEW(struct position, 1));
 
             p->origin = origin;
             p = origin;
@@ -161,7 +161,7 @@ position_parse(const char *text, struct wal_memory **memory, struct position *re
 bool
 promotion_parse(const char *text, struct wal_memory **memory, struct promotion *ret)
 {
-    char *rest = keep(memory, strdup(text));
+    char *rest = wal_memory_keep(memory, strdup(text));
     const char *state = strsep(&rest, ":");
     const char *epoch = strsep(&rest, ":");
     struct promotion p = {.node = strsep(&rest, ":")};

@@ -19,6 +19,9 @@ struct wal_memory;
 
 void wal_memory_free(struct wal_memory *memory);
 
+/*! \brief Take over the result of an allocation, and return it. */
+void *wal_memory_keep(struct wal_memory **memory, void *block);
+
 /*! \brief Return a copy of a position that lives as long as \p memory. */
 const struct position *position_keep(struct wal_memory **memory, struct position p);
 

@@ -31,6 +31,12 @@ take_line(const char *name, const char *value, struct control *c)
         return lsn_parse(value, &c->redo_lsn);
     } else if (strcmp(name, "Bytes per WAL segment") == 0) {
         return parse_number(value, &c->segment_size);
+    } else if (strcmp(name, "Minimum recovery ending location") == 0) {
+        return lsn_parse(value, &c->needed.lsn);
+    } else if (strcmp(name, "Min recovery ending loc's timeline") == 0) {
+        c->needed.timeline = (uint32_t)strtoul(value, nullptr, 10);
+    } else if (strcmp(name, "Backup start location") == 0) {
+        return lsn_parse(value, &c->backup_lsn);
     }
     return true;
 }

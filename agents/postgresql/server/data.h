@@ -25,6 +25,8 @@ struct control {
     uint64_t checkpoint_lsn;
     uint64_t redo_lsn;
     uint64_t segment_size;
+    struct position needed; /* a standby is consistent once it has replayed up to here */
+    uint64_t backup_lsn;    /* 0 unless a new copy or a rewind still lacks some of its WAL */
 };
 
 int control_read(const struct server *s, struct control *ret, struct err *e) OCF_MUST_CHECK;

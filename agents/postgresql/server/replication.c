@@ -181,6 +181,18 @@ replica_renew_password(const struct replica *r, const char *address, struct err 
 }
 
 int
+replica_withdraw_password(const struct replica *r, struct err *e)
+{
+    return file_remove(r->server, PASSWORD_FILE(r->server), e);
+}
+
+void
+replica_admitted_conninfo(const struct replica *r, const char *address, struct buf *ret)
+{
+    add_conninfo(r, address, PASSWORD_FILE(r->server), ret);
+}
+
+int
 replica_admit(const struct replica *r, const char *address, const char *label, struct err *e)
 {
     const struct server *s = r->server;
@@ -190,7 +202,7 @@ replica_admit(const struct replica *r, const char *address, const char *label, s
     TRY(replica_renew_password(r, address, e));
     /* A source that has become a standby would pass on a timeline that was never compared. */
     buf_addf(&text, LABEL "%s\nprimary_conninfo = '", label);
-    add_conninfo(r, address, PASSWORD_FILE(s), &text);
+    replica_admitted_conninfo(r, address, &text);
     buf_addf(&text,
              " application_name=%s target_session_attrs=primary tcp_user_timeout=2000 "
              "keepalives_idle=1 keepalives_interval=1'\n",
@@ -216,7 +228,7 @@ replica_detach(const struct replica *r, struct err *e)
     const struct server *s = r->server;
     OCF_PROCESSES struct processes all = {};
 
-    TRY(file_remove(s, PASSWORD_FILE(s), e));
+    TRY(replica_withdraw_password(r, e));
     /* If this fails, the next start names the missing file. */
     (void)!former_drop_includes(s, r->directory, nullptr);
     TRY(set_source(s, DETACHED, e));

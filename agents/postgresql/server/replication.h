@@ -20,6 +20,7 @@ struct replica {
     const char *name;
     const char *directory; /* of the files that belong to this node, and that no copy brings */
     const char *state_directory; /* of those that only two nodes and two regions have */
+    bool has_far_source; /* a trial of a rewind would fetch the WAL of another region twice */
 };
 
 /*! \brief Append a connection string for the role of replication. */
@@ -44,9 +45,15 @@ int replica_admit(const struct replica *r, const char *address, const char *labe
  */
 int replica_keep_source(const struct replica *r, const char *setting, struct err *e) OCF_MUST_CHECK;
 
+/*! \brief Append a connection string that works only between the next two functions. */
+void replica_admitted_conninfo(const struct replica *r, const char *address, struct buf *ret);
+
 /*! \brief Give an admitted standby the present password of its node. */
 int replica_renew_password(const struct replica *r, const char *address,
                            struct err *e) OCF_MUST_CHECK;
+
+/*! \brief Take that password away. A connection that exists goes on. */
+int replica_withdraw_password(const struct replica *r, struct err *e) OCF_MUST_CHECK;
 
 /*! \brief Append the label of the last admission, unless the standby was detached since. */
 void replica_source(const struct replica *r, struct buf *ret);

@@ -283,7 +283,8 @@ replica_rewind(const struct replica *r, const char *address, struct err *e)
     const char *source = PATH("--source-server=%s dbname=postgres", buf_str(&conninfo));
 
     /* A failure of the trial leaves the data usable. */
-    TRY(OWNER_RUN(&s, nullptr, e, program, "-D", s.data, source, "--dry-run"));
+    TRY(r->has_far_source ? 0
+                          : OWNER_RUN(&s, nullptr, e, program, "-D", s.data, source, "--dry-run"));
     s.deadline.cancel_fd = -1;
     TRY(file_overwrite(&s, REWINDING(r), "", e));
     int rc = OWNER_RUN(&s, &output, e, program, "-D", s.data, source);

@@ -38,13 +38,6 @@ role_equip(const struct server *s, const char *password, struct err *e)
         "('log_min_duration_sample', '-1'), ('log_transaction_sample_rate', '0'), "
         "('log_min_error_statement', 'panic'), ('track_activities', 'off'), "
         "('pg_stat_statements.track', 'none')) wanted(name, value)";
-    /* pg_rewind and the comparison of two databases need these. */
-    static const char functions[] =
-        "GRANT EXECUTE ON FUNCTION pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), "
-        "pg_read_binary_file(text), pg_read_binary_file(text, bigint, bigint, boolean) "
-        "TO " REPLICATION_ROLE;
-    static const char database[] = "GRANT CONNECT ON DATABASE postgres TO " REPLICATION_ROLE;
-    static const char checkpoints[] = "GRANT pg_checkpoint TO " REPLICATION_ROLE;
     OCF_BUF struct buf role = BUF_INIT_SECRET(SMALL_FILE_MAX);
     OCF_ROWS struct rows *present = nullptr;
 
@@ -56,10 +49,7 @@ role_equip(const struct server *s, const char *password, struct err *e)
             " NOSUPERUSER REPLICATION LOGIN INHERIT VALID UNTIL 'infinity' PASSWORD '");
     TRY(sql_hash_password(password, &role, e));
     buf_adds(&role, "'");
-    return sql_run(
-        s,
-        (const char *const[]){settings, buf_str(&role), functions, database, checkpoints, nullptr},
-        e);
+    return sql_run(s, (const char *const[]){settings, buf_str(&role), ROLE_RIGHTS, nullptr}, e);
 }
 
 static int

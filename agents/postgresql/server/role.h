@@ -6,6 +6,13 @@
 
 /* The role with which the nodes replicate. It can read all files of the database. */
 
+/* pg_rewind and the comparison of two databases need these rights. */
+#define ROLE_RIGHTS                                                                                \
+    "GRANT EXECUTE ON FUNCTION pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), "   \
+    "pg_read_binary_file(text), pg_read_binary_file(text, bigint, bigint, boolean) "               \
+    "TO " REPLICATION_ROLE "; GRANT CONNECT ON DATABASE postgres TO " REPLICATION_ROLE             \
+    "; GRANT pg_checkpoint TO " REPLICATION_ROLE
+
 /*! \brief Fail with -ERR_CONFLICT if the running server has given the role to others. */
 int role_require_no_members(const struct server *s, struct err *e) OCF_MUST_CHECK;
 

@@ -175,11 +175,9 @@ receive(PGconn *c, struct deadline d, struct rows **ret, struct err *e)
         if (result == nullptr) {
             return 0;
         }
-        if (*ret == nullptr) {
-            *ret = (struct rows *)result;
-        } else {
-            PQclear(result);
-        }
+        /* Of several statements, the last result counts. None runs after an error. */
+        rows_done(ret);
+        *ret = (struct rows *)result;
     }
 }
 
@@ -230,6 +228,24 @@ sql_add_option(struct buf *conninfo, const char *name, const char *value)
         buf_add(conninfo, c, 1);
     }
     buf_adds(conninfo, "'");
+}
+
+enum sql_presence
+sql_ping(const struct server *s, const char *address)
+{
+    AS_OWNER(s);
+
+    switch (PQping(PATH("host=%s port=%u user=" REPLICATION_ROLE " dbname=postgres "
+                        "connect_timeout=%d passfile=/nonexistent sslrootcert=/nonexistent "
+                        "sslcert=/nonexistent gssencmode=disable",
+                        address, s->port, (int)(REMOTE_CONNECT_MS / MS_PER_S)))) {
+    case PQPING_OK:
+        return SQL_OPEN;
+    case PQPING_REJECT:
+        return SQL_CLOSED;
+    default:
+        return SQL_SILENT;
+    }
 }
 
 int

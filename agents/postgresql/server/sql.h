@@ -51,6 +51,15 @@ void sql_add_option(struct buf *conninfo, const char *name, const char *value);
 /*! \brief Run statements, up to nullptr, in one session with the database postgres of this node. */
 int sql_run(const struct server *s, const char *const statements[], struct err *e) OCF_MUST_CHECK;
 
+enum sql_presence {
+    SQL_SILENT,
+    SQL_CLOSED, /* it is starting or stopping */
+    SQL_OPEN,   /* it accepts connections, if only to refuse the login */
+};
+
+/*! \brief Knock at the server of another node, for a few seconds at most. */
+enum sql_presence sql_ping(const struct server *s, const char *address);
+
 /*! \brief Append the salted hash of SCRAM for a password. It needs no quotes in a literal. */
 int sql_hash_password(const char *password, struct buf *ret, struct err *e) OCF_MUST_CHECK;
 

@@ -12,7 +12,9 @@ struct world {
     struct ocf_ctx *ctx;
     struct server server;
     struct replica replica;
-    char addresses[NODES_MAX][ADDR_TEXT_MAX];
+    char addresses[NODES_MAX][ADDR_TEXT_MAX]; /* of the members, and then of the other region */
+    size_t n_remote;
+    const char *ticket;
     struct control control; /* as the last read of the data has found it */
     struct position end;    /* likewise */
     struct look look;       /* the last one */
