@@ -15,6 +15,7 @@
 #include "base/parse.h"
 #include "base/text.h"
 #include "cluster/cib.h"
+#include "cluster/lease.h"
 #include "cluster/node_attribute.h"
 #include "cluster/resources.h"
 #include "reach_verdict.h"
@@ -380,6 +381,20 @@ wait_for_verdict(const struct check *c)
            deadline_sleep(c->deadline, due_ms - now_ms) == 0;
 }
 
+static bool
+is_moving(const struct check *c)
+{
+    const struct cib cib = {.root = xml_find(xml_root(c->cib, nullptr), "configuration")};
+    const uint64_t now_s = (uint64_t)deadline_wall_s(c->deadline);
+
+    for (size_t i = 0; i < c->n; i++) {
+        if (lease_move_of(&cib, now_s, c->items[i].resource, c->node) != LEASE_NO_MOVE) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static int
 check_once(struct check *c, struct err *e)
 {
@@ -393,7 +408,13 @@ check_once(struct check *c, struct err *e)
             return has_changed;
         }
     }
+    const bool is_overdue = c->read_ms == 0;
+
     TRY(read_addresses(c, e));
+    /* A change of an attribute would abort the transition, so it can wait for the next monitor. */
+    if (!is_overdue && is_moving(c)) {
+        return err_set(e, ERR_CONFLICT, "a planned move is under way");
+    }
     TRY(ping_addresses(c, e));
     return update_attributes(c, e);
 }
