@@ -2,6 +2,8 @@
 /* Run another program within the time that is left, and collect its output. */
 #include "base/program.h"
 
+#include "base/array.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -55,6 +57,28 @@ spawn(const char *file, const char *const argv[], const char *const environment[
     (void)posix_spawnattr_destroy(&attributes);
     (void)posix_spawn_file_actions_destroy(&files);
     return error;
+}
+
+const char **
+program_environment(const char *change)
+{
+    const size_t len = strcspn(change, "=");
+    const char **all = nullptr;
+    size_t n = 0;
+
+    for (char **each = environ; *each != nullptr; each++) {
+        const char *variable = *each;
+
+        if (strncmp(variable, change, len) != 0 || variable[len] != '=') {
+            ARRAY_PUSH(&all, &n, &variable);
+        }
+    }
+    if (change[len] == '=') {
+        ARRAY_PUSH(&all, &n, &change);
+    }
+    change = nullptr;
+    ARRAY_PUSH(&all, &n, &change);
+    return all;
 }
 
 /* Read the output until the program closes it, and wait for the program to exit. */

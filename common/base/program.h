@@ -24,6 +24,13 @@ int program_run(const char *const argv[], const char *const environment[], struc
                 struct buf *output, struct err *e) OCF_MUST_CHECK;
 
 /*!
+ * \brief Return our environment with one change, which saves a start of env(1). Free it with free()
+ *
+ * \param[in] change  "NAME=VALUE" sets a variable, and "NAME" removes it
+ */
+const char **program_environment(const char *change);
+
+/*!
  * \brief As program_run(), for a program of the user that reads a text
  *
  * At the deadline its children are killed too. If it ends in time, they may go on.

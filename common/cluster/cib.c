@@ -21,7 +21,9 @@ cib_deadline(struct deadline action)
 int
 cib_ask(const char *const argv[], struct deadline d, struct buf *output, struct err *e)
 {
-    int rc = program_run(argv, nullptr, cib_deadline(d), output, e);
+    /* The end of the output shows the end of the program sooner than a poll would. */
+    OCF_BUF struct buf ignored = BUF_INIT(CIB_OUTPUT_MAX);
+    int rc = program_run(argv, nullptr, cib_deadline(d), output == nullptr ? &ignored : output, e);
 
     return rc > 0 ? err_set(e, ERR_SYSTEM, "%s finds no cluster (exit code %d)", argv[0], rc) : rc;
 }

@@ -214,13 +214,12 @@ struct query {
 static int
 run_query(const struct query *q, const char *format, struct buf *output, struct err *e)
 {
+    const char *const argv[] = {"attrd_updater", "--query", "--all", "--name",
+                                q->name,         format,    nullptr};
     /* With this variable, attrd_updater of Pacemaker 2.1.5 ignores --all. */
-    const char *const argv[] = {"env",           "-u",      "OCF_RESKEY_CRM_meta_on_node",
-                                "attrd_updater", "--query", "--all",
-                                "--name",        q->name,   format,
-                                nullptr};
+    OCF_FREE const char **environment = program_environment("OCF_RESKEY_CRM_meta_on_node");
 
-    return program_run(argv, nullptr, q->deadline, output, e);
+    return program_run(argv, environment, q->deadline, output, e);
 }
 
 static int

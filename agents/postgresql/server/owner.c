@@ -74,9 +74,9 @@ owner_leave(const bool *has_entered)
 int
 owner_run(const struct server *s, const char *const argv[], struct buf *output, struct err *e)
 {
-    const char *all[ARGUMENTS_MAX] = {
-        "setpriv", PATH("--reuid=%u", s->uid), PATH("--regid=%u", s->gid), "--keep-groups", "env",
-        "LC_ALL=C"};
+    const char *all[ARGUMENTS_MAX] = {"setpriv", PATH("--reuid=%u", s->uid),
+                                      PATH("--regid=%u", s->gid), "--keep-groups"};
+    OCF_FREE const char **environment = program_environment("LC_ALL=C");
     OCF_BUF struct buf ignored = BUF_INIT(OUTPUT_MAX);
     size_t n = 0;
 
@@ -87,7 +87,7 @@ owner_run(const struct server *s, const char *const argv[], struct buf *output, 
         all[n++] = argv[i];
     }
     output = output == nullptr ? &ignored : output;
-    int rc = program_run(all, nullptr, s->deadline, output, e);
+    int rc = program_run(all, environment, s->deadline, output, e);
 
     if (rc > 0) {
         /* The cause comes last. */

@@ -33,6 +33,23 @@ program_run_ignores_output_without_room(void **)
 }
 
 static void
+program_gets_an_environment_with_one_change(void **)
+{
+    static const char *const cases[][2] = {{"ONE", "unset 2"}, {"ONE=3", "3 2"}, {"ON", "1 2"}};
+    const char *const argv[] = {"sh", "-c", "printf %s \"${ONE-unset} $ONE_MORE\"", nullptr};
+    const struct deadline d = deadline_in(&clock_system, nullptr, 30000, -1);
+
+    assert_int_equal(setenv("ONE", "1", 1) | setenv("ONE_MORE", "2", 1), 0);
+    for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+        OCF_FREE const char **environment = program_environment(cases[i][0]);
+        OCF_BUF struct buf output = BUF_INIT(100);
+
+        assert_int_equal(program_run(argv, environment, d, &output, nullptr), 0);
+        assert_string_equal(buf_str(&output), cases[i][1]);
+    }
+}
+
+static void
 program_run_kills_at_the_deadline(void **)
 {
     OCF_BUF struct buf output = BUF_INIT(100);
@@ -97,6 +114,7 @@ main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(program_run_returns_output_and_exit_code),
         cmocka_unit_test(program_run_ignores_output_without_room),
+        cmocka_unit_test(program_gets_an_environment_with_one_change),
         cmocka_unit_test(program_run_kills_at_the_deadline),
         cmocka_unit_test(program_run_reports_what_failed),
         cmocka_unit_test(program_feed_does_not_wait_for_a_child),
