@@ -261,6 +261,37 @@ watch_active_of_two(struct node *n, const struct server_view *view)
     return DO(n, review_volumes, &volumes);
 }
 
+/*
+ * Each write of the memory starts programs, and puts lines into the logs of all nodes. It can wait
+ * while all three nodes have what any standby has replayed, because a restore removes only one
+ * copy.
+ */
+static bool
+can_memory_wait(struct node *n, const struct membership *m, const struct memory *told)
+{
+    bool is_same = DO(n, read_notes).has_told && told->unfollowed == NO_MEMBER;
+
+    for (size_t i = 0; i < n->n; i++) {
+        is_same = is_same && told->had[i].timeline == m->latest.timeline &&
+                  (i == n->self || m->members[i].end.timeline == m->latest.timeline);
+    }
+    return is_same && DO(n, receives_soon, m->latest);
+}
+
+/* The file has what the memory was spared. */
+static int
+recall_with_confirmed(struct node *n, struct memory *ret)
+{
+    struct position confirmed = {};
+
+    TRY(DO(n, recall, ret));
+    if (DO(n, read_notes).has_told && DO(n, read_confirmed, &confirmed) == 0 &&
+        confirmed.timeline == ret->latest.timeline && confirmed.lsn > ret->latest.lsn) {
+        ret->latest.lsn = confirmed.lsn;
+    }
+    return 0;
+}
+
 static int
 watch_active(struct node *n, const struct server_view *view)
 {
@@ -269,7 +300,7 @@ watch_active(struct node *n, const struct server_view *view)
     bool is_known_timeline = false;
 
     TRY(offer(n, SCORE_ACTIVE));
-    TRY(DO(n, recall, &c.memory));
+    TRY(recall_with_confirmed(n, &c.memory));
     for (size_t i = 0; i < n->n; i++) {
         c.reports[i].member.end = view->standbys[i];
         is_known_timeline |= position_exists(view->standbys[i]) &&
@@ -280,8 +311,10 @@ watch_active(struct node *n, const struct server_view *view)
     struct membership m = comparison_members(n, &c, members);
 
     if (remember_standbys(&m, n->self)) {
+        const bool can_wait = can_memory_wait(n, &m, &c.memory);
+
         comparison_keep(&m, &c.memory);
-        TRY(DO(n, remember, &c.memory, false));
+        TRY(can_wait ? 0 : DO(n, remember, &c.memory, false));
         TRY(DO(n, store_confirmed, m.latest));
     }
     return DO(n, review_volumes, &c.volumes);
