@@ -10,8 +10,6 @@
 #include <inttypes.h>
 #include <sys/param.h>
 
-#define PROGRAM "/usr/libexec/ocf-aws/postgresql"
-
 /* The program ends its queries this long before it would be killed. */
 constexpr uint64_t MARGIN_MS = 1500;
 constexpr uint64_t LIMIT_MS = 20000;
@@ -47,11 +45,11 @@ static int
 ask_program(const struct cib *c, const char *node, const struct report_part *before,
             struct deadline d, struct findings *ret, struct err *e)
 {
-    static const char *const argv[] = {PROGRAM, "check", nullptr};
+    static const char *const argv[] = {DATABASE_PROGRAM, "check", nullptr};
     OCF_BUF struct buf request = BUF_INIT_SECRET(CIB_OUTPUT_MAX);
     OCF_BUF struct buf answer = BUF_INIT(CIB_OUTPUT_MAX);
 
-    if (access(PROGRAM, X_OK) < 0) {
+    if (access(DATABASE_PROGRAM, X_OK) < 0) {
         return err_set(e, ERR_NOT_FOUND, "the package ocf-aws-postgresql is not installed");
     }
     buf_addf(&request, "<check resource=\"%s\" node=\"%s\" due=\"%d\" ms=\"%" PRIu64 "\">",
@@ -64,7 +62,7 @@ ask_program(const struct cib *c, const char *node, const struct report_part *bef
     TRY(program_feed(argv, buf_str(&request), d, &answer, e));
     return findings_parse(ret, buf_str(&answer))
                ? 0
-               : err_set(e, ERR_SYSTEM, PROGRAM " has failed: %.200s", buf_str(&answer));
+               : err_set(e, ERR_SYSTEM, DATABASE_PROGRAM " has failed: %.200s", buf_str(&answer));
 }
 
 void

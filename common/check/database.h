@@ -25,6 +25,8 @@
  *   database-loss     end                                  error: why the list is incomplete
  */
 
+#define DATABASE_PROGRAM "/usr/libexec/ocf-aws/postgresql"
+
 /* A standby replays only while none of these is lower than on the active node. */
 #define DATABASE_LIMITS                                                                            \
     "max_connections|max_worker_processes|max_wal_senders|"                                        \

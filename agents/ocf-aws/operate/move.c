@@ -2,6 +2,9 @@
 /* Follow a move until the service answers, and bring the service back if its start fails. */
 #include "operate/move.h"
 
+#include "base/program.h"
+#include "base/text.h"
+#include "check/database.h"
 #include "cluster/failed_operation.h"
 #include "cluster/known_services.h"
 #include "cluster/resources.h"
@@ -13,6 +16,10 @@
 /* The CIB and the scheduler are asked rarely, because that takes the processor from the move. */
 constexpr int POLL_MS = 500;
 constexpr int SCHEDULER_MS = 5000;
+constexpr int QUICKEST_MS = 1000; /* hardly a move ends sooner */
+
+/* The checks of the standbys grow old meanwhile. */
+constexpr int CHECKPOINT_MS = 60000;
 
 /* For a route at AWS, and for a server that opens its port before it is ready. */
 constexpr int CONNECTION_MS = 45000;
@@ -371,6 +378,33 @@ tell_steps(struct operation *op, const struct service *s, const struct move *m)
          "  応答を待つ。起動に失敗した場合は %s に戻す", m->from);
 }
 
+/* Clients would otherwise wait while the shutdown writes all changed pages. This may fail. */
+static enum status
+write_checkpoint(struct operation *op, const struct move *m, const struct xml_node *member)
+{
+    const char *const argv[] = {DATABASE_PROGRAM, "checkpoint", resource_id(member),
+                                m->from,          op->own,      nullptr};
+    OCF_BUF struct buf output = BUF_INIT(ERR_TEXT_MAX);
+    struct err e = {};
+
+    /* Another node can log in only to a database that it replicates. */
+    if (known_postgresql_agent(op->o.cib, member) != POSTGRESQL_NATIVE || m->from[0] == '\0' ||
+        (!resource_is_promotable(member) && strcmp(m->from, op->own) != 0)) {
+        return STATUS_OK;
+    }
+    TELL(op, "writing a checkpoint on %s", "%s でチェックポイントを実行しています", m->from);
+    int rc = program_run(argv, nullptr, operation_limit(op, CHECKPOINT_MS), &output, &e);
+
+    if (rc != 0 && rc != -ERR_CANCELLED) {
+        TELL(op, "clients may wait longer without the checkpoint: %s",
+             "チェックポイントが完了しなかったため、クライアントの待ち時間が長くなることがあります:"
+             " %s",
+             rc < 0 || output.len == 0 ? e.text : text_trim(output.data));
+        rc = 0;
+    }
+    return operation_expect(op, rc, &e);
+}
+
 enum status
 move_run(struct operation *op, const struct move *m)
 {
@@ -390,6 +424,9 @@ move_run(struct operation *op, const struct move *m)
         tell_steps(op, s, m);
         return STATUS_OK;
     }
+    for (size_t i = 0; i < s->n_members; i++) {
+        STEP(write_checkpoint(op, m, s->members[i]));
+    }
     /* The active node gets an answer even if the way between the nodes is closed. */
     if (s->evidence.level >= EVIDENCE_NODE) {
         stopwatch_start(&x.watch, op->o.cib, s, operation_limit(op, ANSWER_MS));
@@ -401,6 +438,7 @@ move_run(struct operation *op, const struct move *m)
     x.began_ms = deadline_now_ms(op->deadline);
     STEP(
         operation_expect(op, lease_constrain(&op->lease, op->o.cib, m->constraints, m->n, &e), &e));
+    STEP(operation_expect(op, deadline_sleep(operation_limit(op, SCHEDULER_MS), QUICKEST_MS), &e));
     STEP(move_await_arrival(op, m, &before, &failure));
     STEP(failure == nullptr ? await_answer(op, m, &before, &x, &failure) : STATUS_OK);
     if (failure == nullptr) {

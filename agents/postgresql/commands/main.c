@@ -4,6 +4,7 @@
  * set-up run this program; docs/operate/postgresql.md explains the commands.
  */
 #include "checks/checks.h"
+#include "commands/checkpoint.h"
 #include "commands/cluster.h"
 #include "commands/convert.h"
 #include "commands/first.h"
@@ -45,6 +46,9 @@ static const struct command {
 } commands[] = {
     /* For instance-health. */
     {"check", 0, 0, 0, check},
+
+    /* For a planned move. */
+    {"checkpoint", 3, 3, 0, command_checkpoint},
 
     /* The set-up. */
     {"prepare", 0, 0, SETTINGS | CONVERTED | PASSWORD, command_prepare},
