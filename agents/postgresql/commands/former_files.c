@@ -204,8 +204,12 @@ convert_node_conf(struct host *h)
             comment = "";
         }
     }
+    /* A running server would ask for a restart if it lost this line of FORMER_SOURCE_FILE. */
+    const char *timeline = host_is_pair(h) ? "recovery_target_timeline = 'latest'\n" : "";
+
     must(h, file_replace(h->server, NODE_FILE,
-                         pool_format("%s%s%s", kept, comment, replication_settings(h)), &h->e));
+                         pool_format("%s%s%s%s", kept, comment, timeline, replication_settings(h)),
+                         &h->e));
 }
 
 bool
