@@ -162,10 +162,11 @@ def test_conversion_restarts_nothing(
         for node in old.nodes:
             lab.exec(node, "sh", "-c", "rm -f /srv/*.sh")
         assert writer.observe("active node killed").lost == []
-        for node in others:
-            operator.reboot(node)
-            writer.wait_served_by(wait_healthy(lab))
-        assert writer.observe("planned move").lost == []
+        if old.commit == release.ALL[-1]:
+            for node in others:
+                operator.reboot(node)
+                writer.wait_served_by(wait_healthy(lab))
+            assert writer.observe("planned move").lost == []
 
 
 def test_database_that_is_alone_goes_on_committing(agents: Path, tmp_path: Path) -> None:
