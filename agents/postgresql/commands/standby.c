@@ -7,6 +7,7 @@
 #include "commands/cluster.h"
 #include "commands/copy.h"
 #include "commands/directory.h"
+#include "commands/former_files.h"
 #include "commands/hold.h"
 #include "commands/own_files.h"
 #include "commands/prepare.h"
@@ -26,8 +27,7 @@
 static bool
 has_had_data(void)
 {
-    return access(HAD_DATA_FILE, F_OK) == 0 ||
-           access("/etc/systemd/system/corosync.service.d/postgresql.conf", F_OK) == 0;
+    return access(HAD_DATA_FILE, F_OK) == 0 || access(FORMER_DROP_IN, F_OK) == 0;
 }
 
 /* A volume that is not mounted looks like a new one. Only the root volume shows that it had data.
@@ -164,7 +164,10 @@ require_same_database(struct host *h, const char *address)
 static void
 hand_back(struct host *h)
 {
-    /* UPGRADE: convert_files */
+    /* A restored volume may be of an earlier version. */
+    if (former_files_exist(h)) {
+        former_files_convert(h);
+    }
     equip(h);
     hold_release(h);
 }

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""`ocf-aws rejoin` and `discard` for PostgreSQL, while a client writes."""
+"""`ocf-aws rejoin`, `discard` and `resume` for PostgreSQL, while a client writes."""
 
 import contextlib
 
@@ -169,6 +169,24 @@ def test_stopped_database_is_not_resumed(nodes):
     nodes[0].sh("ocf-aws stop db")
     assert "ocf-aws start db" in nodes[1].refusal("ocf-aws resume db")
     nodes[0].sh("ocf-aws start db")
+
+
+def test_only_the_last_active_database_is_resumed_without_force(nodes):
+    active, standby, *others = nodes
+    lab = active.lab
+    for node in (standby, *others, active):
+        active.sh(f"pcs node standby {node.name} --wait")
+    active.sh(f"pcs node unstandby {standby.name} --wait")
+    wait_reason(lab, standby.name, "ocf-aws resume")
+    assert "may lack commits" in standby.refusal("ocf-aws resume db")
+    assert "add --yes" in standby.refusal("ocf-aws resume db --force </dev/null")
+    assert active_node(lab) is None
+    active.sh(f"pcs node standby {standby.name} --wait; systemctl restart pacemaker")
+    until(lambda: active.attempt("pcs node unstandby --wait").returncode == 0, SETTLE_S, "pcs", 1)
+    wait_reason(lab, active.name, "ocf-aws resume")
+    force = "--force --yes" if others else ""
+    assert f"{active.name} is the active node" in active.sh(f"ocf-aws resume db {force}")
+    active.sh("pcs node unstandby --all")
 
 
 def test_start_needs_the_node_on_which_the_data_was_stopped(nodes):
