@@ -2,6 +2,7 @@
 /* The output of `ocf-aws report`. `ocf-aws status --from FILE` reads its snapshot again. */
 #include "base/program.h"
 #include "base/version.h"
+#include "cluster/resources.h"
 #include "status/masking.h"
 #include "status/views.h"
 
@@ -91,6 +92,23 @@ add_log(struct terminal *t)
     buf_adds(&t->text, tail);
 }
 
+/* What the databases tell each other is private, so the snapshot lacks it. */
+static void
+add_databases(struct terminal *t, const struct overview *o)
+{
+    static const char *const names[] = {"db-state", "db-memory"};
+    const struct xml_node *db = o->cib->root == nullptr ? nullptr : resource_find(o->cib, "db");
+
+    if (db == nullptr || !resource_is_own(o->cib, db) || !resource_is_promotable(db)) {
+        return;
+    }
+    for (size_t i = 0; i < ARRAY_LEN(names); i++) {
+        add_output(t, o,
+                   (const char *const[]){"attrd_updater", "--query", "--all", "--name", names[i],
+                                         nullptr});
+    }
+}
+
 static void
 add_sections(struct terminal *t, const struct overview *o, const struct past *p)
 {
@@ -104,6 +122,7 @@ add_sections(struct terminal *t, const struct overview *o, const struct past *p)
     add_output(t, o, (const char *const[]){"ip", "-brief", "address", nullptr});
     add_output(t, o, (const char *const[]){"crm_mon", "-1rf", "--fence-history=3", nullptr});
     add_output(t, o, (const char *const[]){"corosync-quorumtool", "-s", nullptr});
+    add_databases(t, o);
     add_corosync(t);
     add_log(t);
     add_title(t, "events");

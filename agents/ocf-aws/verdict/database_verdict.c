@@ -153,7 +153,18 @@ is_wait_of_active(const struct overview *o, const struct finding *f, const void 
            simulation_instance(o->plan.before, "db", true, finding_get(f, "node")) != nullptr;
 }
 
-/* The agent of two nodes says at once that commits wait. The next check says since when. */
+static bool
+has_finding_of_db(const struct overview *o, const char *id)
+{
+    for (const struct finding *f = o->findings.items; f < o->findings.items + o->findings.n; f++) {
+        if (finding_is(f, id) && strcmp(finding_get(f, "resource"), "db") == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The agent of two nodes says at once that its standby has left. The next check says since when. */
 static void
 take_wait_of_active(struct overview *o)
 {
@@ -164,13 +175,22 @@ take_wait_of_active(struct overview *o)
         overview_drop(o, is_wait_of_active, nullptr) == 0) {
         return;
     }
-    for (const struct finding *f = o->findings.items; f < o->findings.items + o->findings.n; f++) {
-        if (finding_is(f, "commits-wait") && strcmp(finding_get(f, "resource"), "db") == 0) {
-            return;
+    const char *port = resource_parameter(o->cib, db, "pgport", "5432");
+
+    if (!has_finding_of_db(o, "commits-wait")) {
+        FINDING(&o->findings, "commits-wait", "resource", "db", "port", port, "since", now,
+                "checked", now);
+    }
+    for (const struct xml_node *n = xml_first(o->cib->nodes); n != nullptr; n = xml_next(n)) {
+        const char *node = cib_attribute(n, "uname");
+
+        if (placement_is_on(o, "db", node) &&
+            simulation_instance(o->plan.before, "db", true, node) == nullptr &&
+            !has_finding_of_db(o, "standby-not-replicating")) {
+            FINDING(&o->findings, "standby-not-replicating", "resource", "db", "node", node, "port",
+                    port, "since", now, "checked", now);
         }
     }
-    FINDING(&o->findings, "commits-wait", "resource", "db", "port",
-            resource_parameter(o->cib, db, "pgport", "5432"), "since", now, "checked", now);
 }
 
 static void

@@ -13,15 +13,15 @@ from pathlib import Path
 import pytest
 from harness.agent_runner import BUILD
 
-RECORD = Path(__file__).with_name("status") / "postgresql-2.xz"
+RECORDS = Path(__file__).with_name("status")
 ACTIVE, STANDBY = "n1", "n2"
 
 
 class Cluster:
     """The record of a healthy cluster, changed so that its standby has started 14 s ago."""
 
-    def __init__(self) -> None:
-        text = lzma.decompress(RECORD.read_bytes()).decode()
+    def __init__(self, record: str = "postgresql-2") -> None:
+        text = lzma.decompress((RECORDS / f"{record}.xz").read_bytes()).decode()
         self.root = ET.fromstring(text[text.index("<snapshot ") :])
         for op in self.root.findall(f".//node_state[@uname='{STANDBY}']//lrm_resource[@id='db']/*"):
             op.set("last-rc-change", str(self.now - 14))
@@ -53,6 +53,11 @@ class Cluster:
             words, method, *host = rule.split()
             values = {"value": words, "type": "host", "method": method, "host": "".join(host)}
             self.report(node, "fact", kind="database-rule", name=f"pg_hba.conf:{line}", **values)
+
+    def set_attribute(self, node: str, name: str, value: str) -> None:
+        pairs = self.root.find(f".//node_state[@uname='{node}']/transient_attributes/*")
+        pairs[:] = [pair for pair in pairs if pair.get("name") != name]
+        ET.SubElement(pairs, "nvpair", id=f"{node}-{name}", name=name, value=value)
 
     def status(self) -> dict:
         done = subprocess.run(
@@ -189,19 +194,54 @@ def test_interruption_while_the_standby_is_patched(cluster: Cluster) -> None:
     assert "commits-wait" in cluster.problems()
 
 
+def test_commits_that_wait_are_shown_before_the_next_check(cluster: Cluster) -> None:
+    cluster.wait(100)
+    why = f"commits wait until {STANDBY} replicates again, is stopped or is fenced"
+    cluster.set_attribute(ACTIVE, "db-waiting", why)
+    assert cluster.verdict() == ({"commits-wait", "standby-not-replicating"}, "no")
+    interrupt(cluster)
+    assert [one["id"] for one in cluster.status()["findings"]].count("commits-wait") == 1
+
+
+def test_commits_are_alone_until_the_standby_is_offered(cluster: Cluster) -> None:
+    cluster.report(ACTIVE, "commits-alone", database=ACTIVE)
+    assert cluster.verdict() == HEALTHY
+    cluster.set_attribute(STANDBY, "master-db", "-INFINITY")
+    assert cluster.verdict() == ({"commits-alone", "standby-joining"}, "no")
+
+
+def test_third_node_of_two_databases_is_reported(cluster: Cluster) -> None:
+    ET.SubElement(cluster.root.find(".//configuration/nodes"), "node", id="3", uname="n3")
+    (found,) = (one for one in cluster.status()["findings"] if one["id"] == "database-third-node")
+    assert found["values"]["added"] == "n3"
+
+
+def test_database_with_the_former_agent_is_to_be_upgraded() -> None:
+    """The record is of an earlier version. The new package has removed its agent."""
+    cluster = Cluster("postgresql-former")
+    assert cluster.problems() == {"upgrade-needed"}
+    for history in cluster.root.findall(".//lrm_resource[@id='db']"):
+        history[:] = [probe := history.find("*[@id='db_last_0']")]
+        key = "1:1:7:" + probe.attrib["transition-key"].split(":")[-1]
+        probe.attrib |= {"operation": "monitor", "operation_key": "db_monitor_0"}
+        probe.attrib |= {"rc-code": "5", "op-status": "7"}
+        probe.attrib |= {"transition-key": key, "transition-magic": f"7:5;{key}"}
+        ET.SubElement(history, "lrm_rsc_op", probe.attrib | {"id": "db_last_failure_0"})
+    (service,) = cluster.status()["services"]
+    assert (service["state"], service["clients"]) == ("unknown", "unknown")
+    assert cluster.problems() == {"upgrade-needed"}
+
+
 def test_start_of_all_databases_passes_for_two_minutes(cluster: Cluster) -> None:
-    advice = "no database is promoted; if this lasts, start both nodes"
     for state in cluster.root.iter("node_state"):
         history = state.find(".//lrm_resource[@id='db']")
         history[:] = [history.find("*[@id='db_last_0']")]
         history[0].attrib.update(operation="start", operation_key="db_start_0")
         history[0].set("last-rc-change", str(cluster.now))
         state.find(".//nvpair[@name='master-db']").set("value", "-INFINITY")
-        pairs = state.find("transient_attributes/instance_attributes")
-        ET.SubElement(pairs, "nvpair", id=f"w{state.get('id')}", name="db-waiting", value=advice)
     assert cluster.problems() == {"database-starting"}
     cluster.wait(120)
-    assert cluster.problems() == {"none-promoted", "database-waits"}
+    assert cluster.problems() == {"none-promoted"}
 
 
 def test_new_database_passes_before_its_first_probe(cluster: Cluster) -> None:
@@ -220,12 +260,12 @@ def test_rules_that_only_the_standby_has_edited_since_its_reload(cluster: Cluste
 def test_standby_whose_database_has_crashed_keeps_its_score(cluster: Cluster) -> None:
     state = cluster.root.find(f".//node_state[@uname='{STANDBY}']")
     history = state.find(".//lrm_resource[@id='db']")
-    monitor = history.find("*[@id='db_monitor_4000']").attrib
+    monitor = history.find("*[@id='db_monitor_6000']").attrib
     failed = {"id": "db_last_failure_0", "rc-code": "7", "last-rc-change": str(cluster.now)}
     failed["transition-magic"] = f"0:7;{monitor['transition-key']}"
     ET.SubElement(history, "lrm_rsc_op", monitor | failed)
     pairs = state.find("transient_attributes/instance_attributes")
-    ET.SubElement(pairs, "nvpair", id="count", name="fail-count-db#monitor_4000", value="1")
+    ET.SubElement(pairs, "nvpair", id="count", name="fail-count-db#monitor_6000", value="1")
     assert cluster.verdict() == ({"action-failed"}, "no")
 
 

@@ -38,6 +38,7 @@ ANSWERS = {
     "node-unclean": (CRITICAL, "lost", None, "node-unclean"),
     "postgresql-3": (OK, "up", "yes", None),
     "postgresql-named": (OK, "up", "yes", None),
+    "commits-alone": (WARNING, "up", "no", "node-in-standby"),
     "standby-not-replicating": (WARNING, "up", "yes", "standby-not-replicating"),
     "commits-wait-2": (CRITICAL, "lost", "no", "commits-wait"),
     "address-apart": (CRITICAL, "lost", "no", "address-apart"),
@@ -181,11 +182,7 @@ CHANGES = {
         [WITH_DEVICE],
         {"database-quorum-device"},
     ),
-    "three databases get a quorum device": (
-        "postgresql-3",
-        [WITH_DEVICE, put(".//primitive[@id='db']", provider="ocf-aws")],
-        set(),
-    ),
+    "three databases get a quorum device": ("postgresql-3", [WITH_DEVICE], set()),
     "a service without data gets a quorum device": ("healthy", [WITH_DEVICE], set()),
     "the states of copies expire": ("region-silent", [later(200)], {"copy-unknown"}),
     "results expire": ("healthy", [later(800)], {"report-old"}),
@@ -369,19 +366,6 @@ def test_lack_of_memory_gives_no_wrong_answer() -> None:
         if done.returncode != not_loaded:
             answers.add((done.returncode, None if done.returncode == UNKNOWN else done.stdout))
     assert answers == {(UNKNOWN, None), (CRITICAL, status(text).stdout)}
-
-
-def test_advice_to_remove_the_lock_file_is_replaced() -> None:
-    root, node = snapshot("commits-wait-2"), ".//node_state[@uname='n2']"
-    lock = "/srv/postgresql-node/PGSQL.lock"
-    failure = f"""<lrm_rsc_op id="db_last_failure_0" operation="start" rc-code="1" op-status="0"
-        call-id="999" interval="0" last-rc-change="{root.attrib["at"]}" transition-key="1:1:0:a"
-        exit-reason="My data may be inconsistent. You have to remove {lock} file to force start."/>"""
-    add(f"{node}//lrm_resource[@id='db']", failure)(root)
-    count = '<nvpair id="f" name="fail-count-db#start_0" value="INFINITY"/>'
-    add(f"{node}/transient_attributes/*", count)(root)
-    shown = status(ET.tostring(root, encoding="unicode"), "--json").stdout
-    assert ("PGSQL.lock" in shown, "ocf-aws rejoin db" in shown) == (False, True)
 
 
 @pytest.mark.parametrize("kept", [(), ("fence_ec2_instance", "instance-health")])

@@ -240,8 +240,8 @@ def test_move_passes_for_a_bounded_time() -> None:
     [(0, WARNING, "standby-joining"), (150, CRITICAL, "standby-not-promotable")],
 )
 def test_guard_of_the_data_is_never_offered_for_removal(seconds, code, expected) -> None:
-    """A standby that has just started has this score, which the rule only-complete-data refuses."""
-    score = put(".//node_state[@uname='n2']//nvpair[@name='master-db']", value="1")
+    """A standby has this score until the active node has vouched for it."""
+    score = put(".//node_state[@uname='n2']//nvpair[@name='master-db']", value="-INFINITY")
     answer = judged(changed("postgresql-2", score, later(seconds)))
     assert (answer["code"], answer["services"][0]["standbys"][0]["finding"]) == (code, expected)
     assert "no-standby" not in problems(answer)
@@ -346,13 +346,13 @@ def test_differing_file_of_the_user_is_a_doubt(name: str, failover: str) -> None
 def test_level_with_the_device_of_another_node() -> None:
     level = '<fencing-level id="l" index="1" target="n1" devices="fence-n2"/>'
     topology = add(".//configuration", f"<fencing-topology>{level}</fencing-topology>")
-    found = problems(judged(changed("postgresql-named", topology)))
+    found = problems(judged(changed("served", topology)))
     assert "fencing-level-wrong" in found and "fence-device-banned" not in found
 
 
 def test_ban_of_a_fence_device_shows_before_the_nodes_report_it() -> None:
     ban = add(CONSTRAINTS, '<rsc_location id="b" rsc="fence-n1" node="n2" score="-INFINITY"/>')
-    answer = judged(changed("postgresql-named", ban))
+    answer = judged(changed("served", ban))
     assert "fence-device-banned" in problems(answer)
     assert answer["services"][0]["failover"] == "no"
 
@@ -382,7 +382,7 @@ def test_cause_names_a_database_as_its_user_does() -> None:
 
 
 def test_fence_device_from_a_template_is_usable() -> None:
-    root = snapshot("postgresql-named")
+    root = snapshot("served")
     device = root.find(".//primitive[@id='fence-n1']")
     agent = {name: device.attrib.pop(name) for name in ("class", "type")}
     root.find(".//resources").insert(0, ET.Element("template", agent, id="fencing"))
@@ -422,7 +422,7 @@ def test_failed_start_of_the_former_primary_is_no_outage(pending: str | None) ->
     """The old monitor in its history makes Pacemaker show that instance as promoted, too."""
     root = snapshot("postgresql-2")
     history = root.find("*/status/node_state[@uname='n2']//lrm_resource[@id='db']")
-    history.remove(history.find("*[@interval='4000']"))
+    history.remove(history.find("*[@interval='6000']"))
     last = history.find("*[@id='db_last_0']")
     key = last.get("transition-key")
     last.attrib |= {"rc-code": "1", "transition-magic": f"0:1;{key}"}
@@ -535,9 +535,9 @@ def test_start_that_fails_everywhere_is_no_move(changes, is_down: bool) -> None:
 
 
 def test_stopped_database_is_to_be_started_by_its_name() -> None:
-    advice = "commits may be only on n2; start all databases, or accept a loss with: ocf-aws resume db --force"
+    advice = "commits may be only on n1; start all databases, or accept a loss with: ocf-aws resume db --force"
     waits = add(
-        ".//node_state[@uname='n1']/transient_attributes/*",
+        ".//node_state[@uname='n2']/transient_attributes/*",
         f'<nvpair id="w" name="db-waiting" value="{advice}"/>',
     )
     stop = add(
