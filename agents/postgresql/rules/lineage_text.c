@@ -67,11 +67,14 @@ lineage_digest(const char *text)
 uint64_t
 lineage_parse_digest(const char *text, size_t len)
 {
-    char digits[DIGEST_DIGITS + 1] = "";
+    static const char digits[] = "0123456789abcdef";
+    uint64_t digest = 0;
 
-    if (len != DIGEST_DIGITS || strspn(text, "0123456789abcdef") < len) {
+    if (len != DIGEST_DIGITS || strspn(text, digits) < len) {
         return 0;
     }
-    memcpy(digits, text, len);
-    return strtoull(digits, nullptr, 16);
+    for (size_t i = 0; i < len; i++) {
+        digest = digest << 4 | (uint64_t)(strchr(digits, text[i]) - digits);
+    }
+    return digest;
 }

@@ -34,7 +34,9 @@ take_line(const char *name, const char *value, struct control *c)
     } else if (strcmp(name, "Minimum recovery ending location") == 0) {
         return lsn_parse(value, &c->needed.lsn);
     } else if (strcmp(name, "Min recovery ending loc's timeline") == 0) {
-        c->needed.timeline = (uint32_t)strtoul(value, nullptr, 10);
+        uint64_t timeline = 0;
+
+        c->needed.timeline = parse_number(value, &timeline) ? (uint32_t)timeline : UINT32_MAX;
     } else if (strcmp(name, "Backup start location") == 0) {
         return lsn_parse(value, &c->backup_lsn);
     }

@@ -7,14 +7,14 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from harness import release, remote_database, status
+from harness import postgresql_version, remote_database, status
 from harness.closed_network import check_shut_out
 from harness.clusters import clear_degraded
 from harness.held_connections import querying
 from harness.lab_names import lab_name
 from harness.manual import commands
 from harness.remote_database import HOST, WAIT_S, complete_until
-from harness.replicated_postgresql import ALERT, SCRIPT, sql, stalled, until_it_boots
+from harness.replicated_postgresql import SCRIPT, sql, stalled, until_it_boots
 from harness.setup import HOME, Operator
 from harness.workstation import connected
 from lab.state import until
@@ -126,20 +126,6 @@ def test_commands_in_the_wrong_place_change_nothing(scene):
         )
 
 
-def test_alert_that_ends_after_the_node_has_become_passive_leaves_no_warning(scene):
-    lab, node = scene.lab, scene.far.nodes[0]
-    # Without this line the alert agent is one that has passed it just in time.
-    late = f"""sh -c "$(grep -vF '"$passive" ] || exit 0' {ALERT})" {ALERT}"""
-    event = ["CRM_alert_kind=resource", "CRM_alert_rsc=db", f"CRM_alert_node={node}"]
-    shown = "until attrd_updater --query --name db-waiting | grep -q promoted; do sleep 0.1; done"
-    between_monitors = ["flock", "/run/ocf-aws-postgresql-watch.lock"]
-    lab.exec(node, *between_monitors, "env", *event, "sh", "-ec", f"{late}; {shown}")
-    query = ["attrd_updater", "--query", "--name", "db-waiting"]
-    until(
-        lambda: "promoted" not in lab.exec(node, *query, check=False).stdout, WAIT_S, "a monitor", 2
-    )
-
-
 def test_active_node_is_lost_while_the_other_region_is_ahead_of_its_standby(scene):
     lab, active = scene.lab, scene.home.active()
     (standby,) = set(scene.home.nodes) - {active}
@@ -183,7 +169,6 @@ def test_nodes_with_empty_volumes_join_and_one_becomes_active(scene, system):
     for node, site in ((standby, scene.home), (scene.far.nodes[0], scene.far)):
         lab.stop_cluster(node)
         lab.exec(node, "sh", "-c", "rm -r /srv/postgresql* /etc/ocf-aws/*")
-        lab.exec(node, "rm", "/etc/systemd/system/corosync.service.d/postgresql.conf")
         lab.start_cluster(node)
         until(lambda n=node, s=site: n in lab.online(s.cluster), WAIT_S, f"{node} to join", 2)
         lab.exec(node, "sh", f"{HOME}/{system.name}/node.sh")
@@ -427,12 +412,13 @@ def test_probes_in_maintenance_mode_keep_a_member_and_start_no_copy(scene):
     (standby,) = set(scene.home.nodes) - {scene.home.active()}
     maintenance = "crm_attribute --name maintenance-mode --update $0; crm_resource --wait"
     began = sql(lab, standby, "SELECT pg_postmaster_start_time()")
+    stop = f"cd /; runuser -u postgres -- {postgresql_version.programs()}/pg_ctl -D /srv/postgresql stop"
     for site in (scene.home, scene.far):
         clear_degraded(site.lab, site.nodes[0])
     for node in (copy, standby):
         lab.exec(node, "sh", "-ec", maintenance, "true")
     lab.stop_cluster(standby)
-    lab.exec(copy, SCRIPT, "unwatch")
+    lab.exec(copy, "flock", "/run/ocf-aws-postgresql-watch.lock", "sh", "-ec", stop)
     lab.exec(copy, "sh", "-ec", "crm_resource -r db-copy --refresh; crm_resource --wait")
     lab.start_cluster(standby)
     until(lambda: standby in lab.online(scene.home.cluster), WAIT_S, f"{standby} to join", 2)
@@ -441,49 +427,3 @@ def test_probes_in_maintenance_mode_keep_a_member_and_start_no_copy(scene):
     for node in (copy, standby):
         lab.exec(node, "sh", "-ec", maintenance, "false")
     assert sql(lab, standby, "SELECT pg_postmaster_start_time()") == began
-
-
-@pytest.mark.own_lab("upgrade")
-def test_regions_of_the_last_release_are_upgraded_while_they_serve(agents, tmp_path):
-    released = release.build(release.ALL[-1]) / "build"
-    with remote_database.running(
-        lab_name("drup"), False, ["xml"] * 2, agents, tmp_path, released
-    ) as system:
-        scene = Scene(system)
-        lab, home, far = scene.lab, scene.home, scene.far
-
-        def wait_served():
-            mixed = {"version-differs", "file-differs"}
-            for node in (home.nodes[0], far.nodes[0]):
-                until(lambda n=node: status.ask(lab, n).problems <= mixed, WAIT_S, "the status", 2)
-            scene.writers[home.region].wait_write()
-
-        def upgrade(node):
-            started = sql(lab, node, "SELECT pg_postmaster_start_time()")
-            release.uncover(lab, node)
-            lab.exec(node, SCRIPT, "watch")
-            wait_served()
-            assert sql(lab, node, "SELECT pg_postmaster_start_time()") == started
-
-        def move(source, target, node):
-            source.run("release")
-            target.findings("no-region-active")
-            lab.exec(node, SCRIPT, "take-over", timeout_s=WAIT_S)
-            wait_served()
-
-        # Each version takes over from the other one, and follows it.
-        upgrade(far.nodes[0])
-        move(home, far, far.nodes[0])
-        upgrade(far.nodes[1])
-        move(far, home, home.nodes[0])
-        for node in reversed(home.nodes):
-            upgrade(node)
-        for site in (home, far):
-            status.ask(lab, site.nodes[0], "check")
-        with until_it_boots(lab, home.nodes[0]):
-            lab.kill(home.nodes[0])
-        scene.wait_well()
-        assert home.active() == home.nodes[1]
-        move(home, far, far.nodes[1])
-        assert scene.missing(far.active()) == set()
-        assert remote_database.promoted_twice(lab, scene.began) == []

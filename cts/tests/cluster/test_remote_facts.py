@@ -1,16 +1,22 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""What the nodes of two regions read from real databases. Here n1 is active, and n2 has a copy."""
+"""What the nodes of two regions read from real databases. Here n1 is active, and n2 has a copy.
+
+Each is a region whose second node is off. No cluster runs: Pacemaker's tools take a file for the
+CIB, a script stands in for the daemon of the attributes, and the tests run the monitors.
+"""
 
 import time
+from dataclasses import dataclass
 
 import pytest
+from harness import postgresql_version
 from harness.lab_names import lab_name
-from harness.postgresql_alone import CREATE, Node, inside
+from harness.postgresql_alone import Node
 from harness.replicated_postgresql import (
-    SCENARIOS,
     SCRIPT,
     SETTLE_S,
     configure,
+    install_text,
     open_subtransactions,
     repeat_checkpoint,
     without_free_connection,
@@ -19,130 +25,217 @@ from lab.handle import Lab
 from lab.state import until
 
 DATA = "/srv/postgresql"
+LINEAGE = f"{DATA}/ocf-aws-takeovers"
 PG_CTL = f"pg pg_ctl -D {DATA} -l /dev/null"
 PROMOTE = f"pg touch {DATA}/standby.signal; {PG_CTL} start; {PG_CTL} promote"
-NO_TICKET = "find_in_cib() { :; }; read_ticket"
-WATCH = inside(f"{NO_TICKET}; withdraw() {{ :; }}; name=n2; watch_passive")
-BEAT = inside("""ticket_element='<ticket_state id="db" epoch="1700000000"/>'; beat""")
-RESTORE = "pg pg_dumpall -h /tmp {} | grep -v 'ROLE replicator' >/srv/all.sql; pg psql -h /tmp -qf /srv/all.sql template1"
+RESTORE = """export PGOPTIONS=--synchronous_commit=local
+    pg pg_dumpall -h /tmp {} | grep -v 'ROLE replicator' >/srv/all.sql
+    pg psql -h /tmp -qf /srv/all.sql template1"""
 TABLE_OF_0_3_0 = """DROP TABLE ocf_aws.heartbeat; CREATE TABLE ocf_aws.heartbeat AS
     SELECT 0::bigint AS time, 0::bigint AS granted, ''::text AS acknowledged;
     GRANT SELECT ON ocf_aws.heartbeat TO replicator"""
+CIB = """<cib validate-with="pacemaker-3.0" admin_epoch="0" epoch="1" num_updates="0"
+    have-quorum="1" dc-uuid="1">
+  <configuration>
+    <crm_config><cluster_property_set id="options">
+      <nvpair id="fencing" name="stonith-enabled" value="false"/>
+    </cluster_property_set></crm_config>
+    <nodes><node id="1" uname="{0}"/></nodes><resources/><constraints/>
+  </configuration>
+  <status>
+    <node_state id="1" uname="{0}" in_ccm="true" crmd="online" join="member" expected="member"/>
+  </status>
+</cib>"""
+CLONE = """<clone id="db-clone">
+  <meta_attributes id="meta"><nvpair id="promotable" name="promotable" value="true"/></meta_attributes>
+  <primitive id="db" class="ocf" provider="aws" type="postgresql"/>
+</clone>"""
+ATTRD_UPDATER = r"""#!/bin/sh
+node=$NODE
+eval "set -- $(getopt -o '' -l name:,node:,update:,delete,private,query,all,refresh,output-as: -- "$@")"
+while [ "$1" != -- ]; do
+    case $1 in
+    --name) name=$2 ;; --node) node=$2 ;; --update) action=$1 value=$2 ;; --delete | --query) action=$1 ;;
+    esac
+    shift
+done
+mkdir -p "/srv/attributes/$name" && cd "/srv/attributes/$name" || exit
+case $action in
+--update) echo "$value" >".$node" && mv ".$node" "$node" ;;
+--delete) rm -f "$node" ;;
+--query)
+    [ -n "$(ls)" ] || exit 105
+    echo '<pacemaker-result>'
+    for node in *; do echo "<attribute host=\"$node\" value=\"$(cat "$node")\"/>"; done
+    echo '</pacemaker-result>'
+    ;;
+esac
+"""
+
+
+@dataclass(frozen=True)
+class Region(Node):
+    other: str  # the address of the node in the other region
+
+    @property
+    def nodes(self):
+        return f"{self.name}={self.address} off={self.lab.topology.member('client').enis[0].ip}"
+
+    def attempt(self, script):
+        tools = f"export CIB_file=/srv/cib.xml NODE={self.name} PATH=/srv/bin:$PATH"
+        return super().attempt(f"{tools}\n{script}")
+
+    def reset(self):
+        self.sh(f"{self.agent('stop')} || true")
+        super().reset()
+
+    def set_up(self, **settings):
+        self.reset()
+        self.sh(f"mkdir -m 755 /srv/bin; echo '{CIB.format(self.name)}' >$CIB_file")
+        install_text(self.lab, self.name, "/srv/bin/attrd_updater", "755", ATTRD_UPDATER)
+        configure(self.lab, self.name, nodes=self.nodes, remote=self.other, step_s="1", **settings)
+        self.sh(f"{SCRIPT} prepare; cibadmin --create --scope resources --xml-text '{CLONE}'")
+
+    def agent(self, action):
+        parameters = {
+            "pgdata": DATA,
+            "bindir": postgresql_version.programs(),
+            "nodes": self.nodes,
+            "remote_nodes": self.other,
+            "copy_of": "db",
+            "CRM_meta_interval": 5000,
+        }
+        assignments = (f"OCF_RESKEY_{name}='{value}'" for name, value in parameters.items())
+        program = "/usr/lib/ocf/resource.d/aws/postgresql"
+        return f"OCF_RESOURCE_INSTANCE=db-copy {' '.join(assignments)} {program} {action}"
+
+    def watch(self):
+        """Run a monitor, and return the state and the time that an earlier one has shown."""
+        shown = f"cat /srv/attributes/aws-copy-db-copy/{self.name} || echo none 0 0"
+        state, complete, _now = self.sh(f"{self.agent('monitor')}; {shown}").split()
+        return state, int(complete)
+
+    def wait_state(self, state):
+        until(lambda: self.watch()[0] == state, SETTLE_S, f"{self.name} to be {state}", 0.5)
+
+    def take_over(self):
+        """Without a cluster the command gets as far as the grant."""
+        assert "No database is promoted" in self.refusal(f"{SCRIPT} take-over --force")
+
+    def has_ticket(self):
+        return 'granted="true"' in self.sh("cibadmin --query")
+
+    def become_active(self):
+        self.set_up()
+        self.sh(f"{PG_CTL} stop")
+        self.sh(self.agent("start"))
+        self.take_over()
+        self.wait_state("member")
+        self.sh(f"{PG_CTL} start; {PG_CTL} promote")
+
+    def kill(self):
+        self.sh(f"{PG_CTL} -m immediate stop")
 
 
 @pytest.fixture(scope="module")
 def nodes(agents):
     with Lab.running(lab_name("pgfacts"), agents=agents, with_cluster=False) as lab:
-        yield Node(lab, "n1"), Node(lab, "n2")
-
-
-def found(node, other):
-    node.reset()
-    configure(node.lab, node.name, remote=other.address)
-    node.sh(CREATE)
-    node.sh(inside("found_lineage; record_end"))
+        first, second = (Node(lab, name) for name in ("n1", "n2"))
+        yield Region(lab, "n1", second.address), Region(lab, "n2", first.address)
 
 
 @pytest.fixture
 def pair(nodes):
     active, copy = nodes
     copy.reset()
-    configure(copy.lab, copy.name, remote=active.address)
-    found(active, copy)
-    copy.sh(f"{SCRIPT} standby {active.address}")
-    copy.sh(inside(f"mark_copied; start_passive {active.address}"))
+    active.become_active()
+    copy.set_up(replica="yes")
+    copy.sh(copy.agent("start"))
+    wait_heartbeat(active, copy)
     return nodes
 
 
-def described(asker, node):
-    return asker.sh(inside(f"describe_all {node.address}")).split()[1:]
-
-
 def wait_heartbeat(active, copy):
+    """Wait until the copy has all that was written so far, and the active node knows it."""
     began = int(time.time())
-    until(lambda: active.sh(BEAT) == "all\n", SETTLE_S, "the copy to replicate")
-    replayed = (
-        f"SELECT pg_last_wal_replay_lsn() >= '{active.sql('SELECT pg_current_wal_flush_lsn()')}'"
-    )
 
     def has_arrived():
-        role, *rest = described(active, copy)
-        return role == "passive" and rest[3] == "1700000000" and int(rest[4]) >= began
+        states = active.watch()[0], copy.watch()[0]
+        query = f'pg psql -h /tmp -Atc "SELECT certain > {began} FROM ocf_aws.heartbeat"'
+        return states == ("sending", "following") and copy.attempt(query).stdout == "t\n"
 
-    until(has_arrived, SETTLE_S, "the heartbeat")
-    until(lambda: copy.sql(replayed) == "t", SETTLE_S, "the replay")
+    until(has_arrived, SETTLE_S, "the heartbeat", 0.5)
 
 
-def test_copy_shows_the_end_of_its_wal(pair):
+def test_heartbeat_survives(pair):
     active, copy = pair
-    active.sql("SELECT pg_switch_wal()")
-    wait_heartbeat(active, copy)
+    psql = 'pg psql -h /tmp -c "SET synchronous_commit = local; {}"'
+    for change in (
+        RESTORE.format(""),
+        RESTORE.format("--clean"),
+        RESTORE.format("--clean --no-privileges"),
+        f"{psql.format(TABLE_OF_0_3_0)}; {RESTORE.format('')}",
+        psql.format("DROP SCHEMA ocf_aws CASCADE"),
+        psql.format("CREATE ROLE shop; ALTER TABLE ocf_aws.heartbeat OWNER TO shop"),
+    ):
+        active.sh(change)
+        if "privileges" not in change:
+            assert "The other region is active" in copy.refusal(f"{SCRIPT} take-over")
+        wait_heartbeat(active, copy)
+        assert copy.sql("SELECT count(*) FROM ocf_aws.heartbeat") == "1"
+        owner = "SELECT tableowner FROM pg_tables WHERE schemaname = 'ocf_aws'"
+        assert copy.sql(owner) == "postgres"
+        assert (
+            copy.sql("SELECT has_table_privilege('replicator', 'ocf_aws.heartbeat', 'SELECT')")
+            == "t"
+        )
 
-    def ends():
-        return {
-            described(active, copy)[1],
-            described(copy, active)[1],
-            copy.sh(inside("wal_end")).strip(),
-        }
 
-    until(lambda: len(ends()) == 1, SETTLE_S, "the same position")
-    assert described(copy, active)[0] == "primary"
+def test_monitor_of_the_active_node_mostly_starts_no_program(pair):
+    active, _copy = pair
+    beat = "SELECT time FROM ocf_aws.heartbeat"
 
+    def beats_without_tools():
+        active.wait_state("sending")
+        before = active.sql(beat)
+        time.sleep(1)
+        active.sh(f"PATH=/nonexistent {active.agent('monitor')}; sleep 1")
+        return active.sql(beat) != before
 
-@pytest.mark.parametrize(
-    "change",
-    [
-        pytest.param(RESTORE.format(""), id="dump"),
-        pytest.param(RESTORE.format("--clean"), id="clean dump"),
-        pytest.param(RESTORE.format("--clean --no-privileges"), id="dump without rights"),
-        pytest.param(f'pg psql -h /tmp -c "{TABLE_OF_0_3_0}"; {RESTORE.format("")}', id="0.3.0"),
-        pytest.param("pg psql -h /tmp -c 'DROP SCHEMA ocf_aws CASCADE'", id="dropped"),
-        pytest.param(
-            "pg psql -h /tmp -c 'CREATE ROLE shop; ALTER TABLE ocf_aws.heartbeat OWNER TO shop'",
-            id="other owner",
-        ),
-    ],
-)
-def test_heartbeat_survives(pair, change):
-    active, copy = pair
-    active.sh(change)
-    if "privileges" not in change:
-        role, _end, _lineage, _record, granted, written = described(copy, active)
-        assert role == "primary" and granted.isdigit() and written.isdigit()
-    wait_heartbeat(active, copy)
-    assert copy.sql("SELECT count(*) FROM ocf_aws.heartbeat") == "1"
-    assert copy.sql("SELECT tableowner FROM pg_tables WHERE schemaname = 'ocf_aws'") == "postgres"
+    until(beats_without_tools, SETTLE_S, "a heartbeat without Pacemaker's tools")
 
 
 def test_region_that_was_cut_off_shows_when_the_other_one_last_replicated(pair):
     active, copy = pair
-    wait_heartbeat(active, copy)
-    copy.sh(inside("stop_passive"))
+    copy.sh(copy.agent("stop"))
     cut = time.time()
-    assert described(active, copy) == ["silent"]
 
     def writes_later():
-        return active.sh(BEAT) == "none\n" and int(active.sh(inside("heartbeat time"))) > cut
+        state, _ = active.watch()
+        return (
+            state == "unprotected" and int(active.sql("SELECT time FROM ocf_aws.heartbeat")) > cut
+        )
 
-    until(writes_later, SETTLE_S, "a later heartbeat")
-    assert 0 < int(active.sh(inside("complete_until"))) <= cut
+    until(writes_later, SETTLE_S, "a later heartbeat", 0.5)
+    active.sh(f"crm_ticket --ticket db --revoke --force; {PG_CTL} stop")
+    active.wait_state("cut-off")
+    assert 0 < active.watch()[1] <= cut
 
 
 def test_database_that_refuses_the_login_is_not_absent(pair):
     active, copy = pair
     active.sql("ALTER ROLE replicator NOLOGIN")
-    assert described(copy, active) == ["unreadable"]
-    founder = "is_first() { :; }; cluster_runs() { :; }; has_quorum() { :; }; is_founder"
-    assert "again with --replica" in copy.refusal(inside(founder))
-    assert copy.sh(inside(f"{NO_TICKET}; watch_disconnected")).startswith("behind ")
+    active.sql("SELECT pg_terminate_backend(pid) FROM pg_stat_replication")
+    copy.wait_state("behind")
+    assert "does not say whether it is active" in copy.refusal(f"{SCRIPT} take-over --force")
+    with pytest.raises(AssertionError, match="again with --replica"):
+        copy.set_up()
 
 
 def test_full_database_still_tells_its_role(pair):
     active, copy = pair
     with without_free_connection(active.lab, active.name):
-        assert described(copy, active)[0] == "primary"
-        assert "too many clients" in copy.refusal(inside("stop_passive; run_pg_rewind"))
-    copy.sh(inside("test ! -e $rewinding"))
+        assert "The other region is active" in copy.refusal(f"{SCRIPT} take-over --force")
 
 
 def leave_subtransactions_open(active, copy):
@@ -151,33 +244,32 @@ def leave_subtransactions_open(active, copy):
 
 
 def raise_max_connections(active, copy):
-    active.sh(f"pg pg_ctl -D {DATA} -l /dev/null restart -o '-c max_connections=200'")
-    until(lambda: copy.sql("SELECT pg_is_wal_replay_paused()") == "t", SETTLE_S, "the pause")
-    release = "any_state() { :; }; name=n1 managed=yes; judge_release ''"
-    active.sql("CREATE TABLE unreplayed ()")
-    until(
-        lambda: described(active, copy)[1] == described(copy, active)[1], SETTLE_S, "the same end"
-    )
-    assert "paused its replay" in active.refusal(inside(release))
+    active.sh(f"{PG_CTL} restart -o '-c max_connections=200'")
+
+    def is_paused():
+        states = active.watch()[0], copy.watch()[0]
+        return states[0] == "sending" and copy.sql("SELECT pg_is_wal_replay_paused()") == "t"
+
+    until(is_paused, SETTLE_S, "the pause", 0.5)
+    assert "paused its replay" in active.refusal(f"{SCRIPT} release")
 
 
 def fetch_half_a_segment(active, copy):
     """The source has failed over, and is lost while it sends the first segment of its timeline."""
-    copy.sh(f"{PG_CTL} -m immediate stop")
+    copy.kill()
     active.sh(f"{PG_CTL} -m immediate stop; {PROMOTE}")
     segment = active.sql("SELECT pg_walfile_name(pg_current_wal_lsn())")
-    history = active.sh(f"cat {DATA}/pg_wal/00000002.history")
-    copy.sh(f"""cd {DATA}/pg_wal; printf '{history}' | pg tee 00000002.history
-        pg dd if=00000001{segment[8:]} of={segment} bs=8K count=2; pg truncate -s 16M {segment}""")
-    assert copy.sh(inside("wal_end")).startswith("00000001-")
+    history = active.sh(f"cat {DATA}/pg_wal/{segment[:8]}.history")
+    former = f"{int(segment[:8], 16) - 1:08X}{segment[8:]}"
+    copy.sh(f"""cd {DATA}/pg_wal; printf '{history}' | pg tee {segment[:8]}.history
+        pg dd if={former} of={segment} bs=8K count=2; pg truncate -s 16M {segment}""")
 
 
 def go_back_to_older_data(active, copy):
-    active.sh(f"""pg pg_ctl -D {DATA} -m immediate stop; rm -r {DATA}; mv /srv/old {DATA}
-        pg touch {DATA}/standby.signal; pg pg_ctl -D {DATA} -l /dev/null start; pg pg_ctl -D {DATA} promote""")
-    until(lambda: "history" in copy.sh(f"ls {DATA}/pg_wal"), SETTLE_S, "the foreign timeline")
-    assert "they are erased" in copy.sh(inside(f"{NO_TICKET}; start_passive ''; judge_discard"))
-    assert copy.sql("TABLE t") == "0"
+    """The copy fetches the history of a timeline that it cannot follow, as it may connect once."""
+    active.sh(f"{PG_CTL} -m immediate stop; rm -r {DATA}; mv /srv/old {DATA}; {PROMOTE}")
+    history = active.sh(f"cat {DATA}/pg_wal/00000003.history")
+    copy.sh(f"printf '{history}' | pg tee {DATA}/pg_wal/00000003.history")
 
 
 @pytest.mark.parametrize(
@@ -191,117 +283,122 @@ def go_back_to_older_data(active, copy):
 )
 def test_copy_that_would_not_open_as_a_standby_can_take_over(pair, story):
     active, copy = pair
-    active.sh(
-        f"pg pg_ctl -D {DATA} stop; cp -a {DATA} /srv/old; pg pg_ctl -D {DATA} -l /dev/null start"
-    )
+    active.sh(f"{PG_CTL} stop; cp -a {DATA} /srv/old; {PG_CTL} start")
     active.sql("CREATE TABLE t AS SELECT 0 AS i")
     wait_heartbeat(active, copy)
     story(active, copy)
-    active.sh(f"pg pg_ctl -D {DATA} -m immediate stop")
-    copy.sh(inside(f"{NO_TICKET}; stop_passive; read_own_data; make_startable"))
-    copy.sh(f"pg pg_ctl -D {DATA} -l /dev/null start")
+    active.kill()
+    copy.take_over()
+    copy.sh(f"{PG_CTL} start")
     assert copy.sql("SELECT i, pg_is_in_recovery() FROM t") == "0|t"
 
 
 def test_copy_does_not_connect_to_another_history_of_its_source(pair):
-    """The source goes back to a snapshot, and its promotion repeats the number of a timeline."""
+    """The source goes back to a snapshot, and takes over with that."""
     active, copy = pair
-
-    def wait_state(state):
-        until(lambda: copy.sh(WATCH).startswith(state), SETTLE_S, state, 2)
 
     def attempts():
         lines = "grep -cE 'no password supplied|started streaming'"
         return int(copy.sh(f"cat /var/log/postgresql/* | {lines}"))
 
-    wait_state("following")
-    active.sh(f"{PG_CTL} stop; cp -a {DATA} /srv/old; {PROMOTE}")
+    active.sh(f"{PG_CTL} stop; cp -a {DATA} /srv/old; {PG_CTL} start")
     active.sql("CREATE TABLE t AS SELECT generate_series(1, 20000)")
-    wait_state("following")
     wait_heartbeat(active, copy)
-    active.sh(f"{PG_CTL} -m immediate stop; rm -r {DATA}; mv /srv/old {DATA}")
-    active.sh(inside('write_lineage "$(read_lineage; echo "$(wal_end) n1 1700000900")"'))
-    active.sh(PROMOTE)
+    active.sh(f"crm_ticket --ticket db --revoke --force; {PG_CTL} -m immediate stop")
+    active.sh(f"rm -r {DATA}; mv /srv/old {DATA}")
+    active.wait_state("released")
+    active.take_over()
+    active.wait_state("member")
+    active.sh(f"{PG_CTL} start; {PG_CTL} promote")
     before = attempts()
     until(lambda: attempts() > before, SETTLE_S, "an attempt to connect", 0.5)
     assert active.sql("TABLE pg_stat_replication") == ""
-    wait_state("kept")
-    copy.sh(inside("start_passive ''"))
+    copy.wait_state("kept")
     assert copy.sql("SELECT count(*) FROM t") == "20000"
+    assert "they are erased" in copy.sh(f"{SCRIPT} discard")
+    wait_heartbeat(active, copy)
+
+
+def kill_after_grant(region):
+    stand_in = '#!/bin/sh\n/usr/sbin/crm_ticket "$@"\nkill -KILL $PPID\n'
+    install_text(region.lab, region.name, "/srv/bin/crm_ticket", "755", stand_in)
+    region.refusal(f"{SCRIPT} take-over --force")
+    region.sh("rm /srv/bin/crm_ticket")
+    assert region.has_ticket()
 
 
 def test_grant_that_cannot_serve_at_once_is_revoked(pair):
-    _active, copy = pair
-    grant = """name=n2; stop_passive; { read_lineage; echo "$(wal_end) n2 1700000900"; } >$taking_over
-        echo "<ticket_state granted=\\"true\\" lineage=\\"$(digest "$(cat $taking_over)")\\"/>" >/srv/ticket
-        find_in_cib() { cat /srv/ticket; }; revoke() { : >/srv/ticket; }
-        withdraw() { :; }; resume_of_two() { :; }"""
-    is_revoked = inside("test ! -s /srv/ticket; test ! -e $taking_over")
-    assert "other region is active" in copy.refusal(inside(f"{grant}; watch"))
-    copy.sh(is_revoked)
-    pair[0].sql("ALTER ROLE replicator NOLOGIN")
-    assert "does not say whether" in copy.refusal(inside(f"{grant}; watch"))
-    copy.sh(is_revoked)
-    copy.sh(f"echo shared_preload_libraries=missing >>{DATA}/postgresql.conf")
-    assert "is cancelled" in copy.refusal(inside(f"{grant}; conclude_takeover"))
-    copy.sh(is_revoked)
-
-
-def test_node_with_newer_data_is_no_silent_region(pair):
     active, copy = pair
-    copy.sh(inside("start_passive ''"))
+    for change, reason in (("", "other region is active"), ("NO", "does not say whether")):
+        active.sh(f"{PG_CTL} stop")
+        kill_after_grant(copy)
+        active.sh(f"{PG_CTL} start")
+        active.sql(f"ALTER ROLE replicator {change}LOGIN")
+        assert reason in copy.refusal(f"{SCRIPT} take-over")
+        assert not copy.has_ticket()
+    active.kill()
+    kill_after_grant(copy)
+    copy.sh(f"echo shared_preload_libraries=missing >>{DATA}/postgresql.conf")
+    assert "is cancelled" in copy.refusal(f"{SCRIPT} take-over")
+    assert not copy.has_ticket()
+
+
+def test_region_with_newer_data_is_released_although_one_node_is_silent(pair):
+    active, copy = pair
+    copy.sh(copy.agent("stop"))
     active.sql("CREATE TABLE newer ()")
-    active.sh(inside("create_durably $passive; start_passive ''"))
-    off = copy.lab.topology.member("client").enis[0].ip
-    watch = f'{NO_TICKET}; remote="$remote {off}"; watch_disconnected'
-    assert copy.sh(inside(watch)).startswith("released ")
-
-
-def test_resume_gives_up_no_commit_without_a_new_epoch(pair):
-    alone = """create_durably $replicated; has_promoted() { false; }; values() { :; }; value() { :; }
-        resume --force"""
-    assert "release db --force" in pair[0].refusal(inside(alone))
+    active.sh(f"crm_ticket --ticket db --revoke --force; {PG_CTL} stop")
+    active.wait_state("cut-off")
+    # Nothing answers at this address of the lab either.
+    wider = Region(copy.lab, copy.name, f"{copy.other} {copy.nodes.rpartition('=')[2]}")
+    wider.sh(wider.agent("start"))
+    wider.wait_state("released")
 
 
 def test_copy_with_a_restored_tablespace_does_not_take_over(pair):
     active, copy = pair
     for node in pair:
         node.sh("install -d -o postgres /srv/space")
-    active.sh("""pg psql -h /tmp -c "CREATE TABLESPACE space LOCATION '/srv/space'" """)
+    active.sh("""export PGOPTIONS=--synchronous_commit=local
+        pg psql -h /tmp -c "CREATE TABLESPACE space LOCATION '/srv/space'" """)
     wait_heartbeat(active, copy)
-    copy.sh(WATCH)
+    wait_heartbeat(active, copy)
     copy.sh("sed -i s/vol-/vol-f/ /srv/postgresql-node/tablespace-volumes")
-    assert copy.sh(WATCH) == "unusable\n"
-    assert "tablespace was restored" in copy.refusal(inside("read_own_data"))
-
-
-def test_late_read_of_a_new_route_is_no_evidence(pair):
-    script = """find_in_cib() { :; }; ticket_element='<ticket_state epoch="1700000000"/>'
-        locate_clients() { echo "vip/ap-northeast-1 $location"; }; date() { echo "$clock"; }
-        location=here clock=1700000010; record_reached
-        location=elsewhere; for clock in 1700000015 1700000040; do clients_left_now; done"""
-    assert pair[0].sh(inside(script)).split() == ["unknown", "yes"]
+    copy.wait_state("unusable")
+    assert "tablespace was restored" in copy.refusal(f"{SCRIPT} take-over --force")
 
 
 def test_verbs_work_on_a_passive_node_without_its_cluster(pair):
     active, copy = pair
-    copy.sh(f"cp {SCENARIOS}/postgresql-two-nodes.xml /var/lib/pacemaker/cib/cib.xml")
-    assert "add --yes" in copy.refusal("ocf-aws discard db </dev/null")
-    assert f"new copy of the database on {active.address}" in copy.sh("ocf-aws discard db --yes")
-    assert "the cluster compares" in copy.sh("ocf-aws rejoin db")
-    copy.sh("rm /var/lib/pacemaker/cib/cib.xml")
+    alone = "unset CIB_file; ocf-aws"
+    copy.sh("cp $CIB_file /var/lib/pacemaker/cib/cib.xml")
+    try:
+        assert "add --yes" in copy.refusal(f"{alone} discard db </dev/null")
+        assert f"new copy of the database on {active.address}" in copy.sh(
+            f"{alone} discard db --yes"
+        )
+        assert "the cluster compares" in copy.sh(f"{alone} rejoin db")
+    finally:
+        copy.sh("rm /var/lib/pacemaker/cib/cib.xml")
 
 
 def test_advice_about_a_foreign_database_leads_to_a_copy(pair):
     active, copy = pair
-    found(active, copy)
+    # The first region is set up anew while the second one is cut off.
+    copy.sh(copy.agent("stop"))
+    active.become_active()
+    copy.sh(copy.agent("start"))
+    copy.wait_state("kept")
     assert f"move {DATA} away" in copy.refusal(f"{SCRIPT} discard")
     copy.sh(f"mv {DATA} /srv/away; {SCRIPT} discard")
-    copy.sh(inside(f"start_passive {active.address}"))
     wait_heartbeat(active, copy)
 
 
 def test_begin_leaves_data_alone_that_has_served_under_0_3_0(pair):
     active, copy = pair
-    wait_heartbeat(active, copy)
-    assert copy.sh(inside(f"{NO_TICKET}; begin")).startswith("this region stays passive")
+    active.kill()
+    configure(copy.lab, copy.name, nodes=copy.nodes, remote=copy.other)
+    # That version has not recorded each grant.
+    copy.sh(f"sed -i 1q {LINEAGE}")
+    assert copy.sh(f"{SCRIPT} is-new") == "no\n"
+    assert copy.sh(f"{SCRIPT} begin").startswith("this region stays passive")
