@@ -10,6 +10,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <sys/param.h>
 
 /* This file exists while the node is passive. */
 #define PASSIVE(w) STATE_FILE(w, "passive")
@@ -26,8 +27,12 @@ supersession_parse(const char *text)
     const size_t len = strcspn(text, ":");
     struct supersession by = {.digest = lineage_parse_digest(text, len)};
 
-    return text[len] == ':' && parse_number(text + len + 1, &by.epoch) ? by
-                                                                       : (struct supersession){};
+    if (text[len] != ':' || !parse_number(text + len + 1, &by.epoch)) {
+        return (struct supersession){};
+    }
+    /* Version 0.4.0 has written 0 if the other region did not tell its epoch. */
+    by.epoch = MAX(by.epoch, 1);
+    return by;
 }
 
 void

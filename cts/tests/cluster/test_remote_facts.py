@@ -2,7 +2,7 @@
 """What the nodes of two regions read from real databases. Here n1 is active, and n2 has a copy.
 
 Each is a region whose second node is off. No cluster runs: Pacemaker's tools take a file for the
-CIB, a script stands in for the daemon of the attributes, and the tests run the monitors.
+CIB, scripts stand in for the two tools that need a daemon, and the tests run the monitors.
 """
 
 import time
@@ -93,6 +93,7 @@ class Region(Node):
         self.reset()
         self.sh(f"mkdir -m 755 /srv/bin; echo '{CIB.format(self.name)}' >$CIB_file")
         install_text(self.lab, self.name, "/srv/bin/attrd_updater", "755", ATTRD_UPDATER)
+        install_text(self.lab, self.name, "/srv/bin/crm_resource", "755", "#!/bin/sh\n")
         configure(self.lab, self.name, nodes=self.nodes, remote=self.other, step_s="1", **settings)
         self.sh(f"{SCRIPT} prepare; cibadmin --create --scope resources --xml-text '{CLONE}'")
 
