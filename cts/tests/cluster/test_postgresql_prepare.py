@@ -3,6 +3,7 @@
 that exists.
 """
 
+import re
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -27,6 +28,7 @@ from lab.handle import Lab
 
 VERSION, PROGRAMS = postgresql_version.installed(), postgresql_version.programs()
 SOURCE, ETC = "/srv/old/main", f"/etc/postgresql/{VERSION}/main"
+LINK = "/tmp/.s.PGSQL.5432"
 # A database of Debian with one row, whose WAL is elsewhere and whose settings do not suit a cluster.
 DEBIAN = f"""
 mount -t tmpfs tmpfs /etc/postgresql
@@ -59,13 +61,13 @@ def refusal(lab: Lab, node: str, *arguments: str) -> str:
 
 
 def with_failing(lab: Lab, node: str, program: str, pattern: str) -> None:
-    """Run prepare, and kill it when it calls a program with arguments that match a pattern."""
+    """Run prepare, and end it after a call of a program with arguments that match a pattern."""
     script = f"""
         mkdir -p /run/failing
         echo '#!/bin/sh' >/run/failing/{program}
         cat >>/run/failing/{program} <<E
-case "\\$*" in {pattern}) kill -KILL 0 ;; esac
-exec $(command -v {program}) "\\$@"
+$(command -v {program}) "\\$@" || exit
+case "\\$*" in {pattern}) sleep 1; kill -KILL 0 ;; esac
 E
         chmod 755 /run/failing/{program}
         if PATH=/run/failing:$PATH setsid --wait {SCRIPT} prepare >/dev/null 2>&1; then exit 1; fi
@@ -84,7 +86,7 @@ def lab(agents: Path) -> Iterator[Lab]:
 class TestCopyData:
     def test_copy_of_debian_runs_without_the_original(self, lab: Lab) -> None:
         before = shell(lab, "n1", DIGEST)
-        succeeds(lab, "n1", "copy-data", SOURCE, "/srv/copy")
+        assert f" MiB from {SOURCE}" in succeeds(lab, "n1", "copy-data", SOURCE, "/srv/copy")
         control = f"runuser -u postgres -- {PROGRAMS}/pg_ctl -D /srv/copy -l /dev/null -s"
         query = "SELECT id, current_setting('work_mem'), current_setting('wal_level') FROM orders"
         script = f"""
@@ -127,6 +129,18 @@ class TestCopyData:
     def test_unsuitable_target_is_refused(self, lab: Lab, target: str, message: str) -> None:
         assert message in refusal(lab, "n1", "copy-data", SOURCE, target)
 
+    def test_slow_copy_shows_its_progress(self, lab: Lab) -> None:
+        """The copy goes on only when its progress has been shown."""
+        script = f"""
+            mkdir /run/slow
+            printf '%s\\n' '#!/bin/sh' 'until grep -q "of about" /run/slow/said; do sleep 1; done' \\
+                'exec /bin/cp "$@"' >/run/slow/cp
+            chmod 755 /run/slow/cp; install -m 644 /dev/null /run/slow/said
+            PATH=/run/slow:$PATH {SCRIPT} copy-data {SOURCE} /srv/slow >/run/slow/said
+            cat /run/slow/said
+        """
+        assert re.search(r"\d+ of about [1-9]\d* MiB", shell(lab, "n1", script))
+
     def test_running_and_crashed_sources_are_refused(self, lab: Lab) -> None:
         shell(lab, "n1", f"pg_ctlcluster {VERSION} main start")
         assert "is running" in refusal(lab, "n1", "copy-data", SOURCE, "/srv/target")
@@ -137,12 +151,12 @@ class TestCopyData:
 
 def test_prepare_shows_why_it_fails(agents: Path) -> None:
     mistakes = {
-        "needs two or three": {"nodes": "n1=10.0.2.10"},
-        '"a,b=10.0.2.10"; allowed is NAME=ADDRESS': {"nodes": "a,b=10.0.2.10 n2=10.0.4.10"},
+        "allowed are 2 to": {"nodes": "n1=10.0.2.10"},
+        '"a/b=10.0.2.10": allowed is NAME=ADDRESS': {"nodes": "a/b=10.0.2.10 n2=10.0.4.10"},
         'has "all"; allowed are addresses': {"network": "10.0.0.0/16 all"},
         "allowed is an absolute path": {"data": "/srv/it's"},
         "There is no /opt/pg_ctl": {"programs": "/opt"},
-        "password= is empty": {"password": ""},
+        "password is empty": {"password": ""},
         "is not a data directory": {"import": "/srv/nothing"},
     }
     listen = "python3 -m http.server --bind :: 5432 >/dev/null 2>&1 &"
@@ -170,14 +184,14 @@ def test_prepare_goes_on_after_failures_and_replaces_a_node(agents: Path, tmp_pa
     with three_zones(lab_name("pgagain"), 3, agents=agents) as lab:
         for node in lab.topology.nodes:
             configure(lab, node, network="10.0.0.0/16 10.1.0.0/24")
-        with_failing(lab, "n1", "runuser", "*ON_ERROR_STOP*")
-        with_failing(lab, "n1", "mv", "*incomplete*")
-        with_failing(lab, "n1", "mv", "*had-data*")
+        with_failing(lab, "n1", "runuser", "*archive_mode*")
+        with_failing(lab, "n1", "sync", "*incomplete")
+        with_failing(lab, "n1", "sync", "/srv")
         succeeds(lab, "n1", "prepare")
         create_table(lab, "n1")
         assert "has not been copied to n2 n3" in refusal(lab, "n1", "hand-over")
         assert "is for the first node, n1" in refusal(lab, "n2", "hand-over")
-        with_failing(lab, "n2", "mv", "*incomplete*")
+        with_failing(lab, "n2", "sync", "*incomplete")
         assert "has not been copied to n2 n3" in refusal(lab, "n1", "hand-over")
         succeeds(lab, "n2", "prepare")
         shell(lab, "n3", f"cp -p {PASSWORD_FILE} /run/right; echo wrong >{PASSWORD_FILE}")
@@ -227,6 +241,11 @@ def test_imported_database_fails_over(agents: Path, tmp_path: Path, nodes: int) 
         succeeds(lab, "n1", "hand-over")
         assert shell(lab, "n1", DIGEST) == before
         load(lab)
+        # A cleaner of /tmp removes the links to the sockets.
+        for node in lab.topology.nodes:
+            shell(lab, node, f"rm {LINK}")
+        for node in lab.topology.nodes:
+            shell(lab, node, f"until [ -S {LINK} ]; do sleep 0.2; done")
         with writing(lab, tmp_path / "client.jsonl") as writer:
             result = writer.observe("active node killed")
         assert result.lost == []
