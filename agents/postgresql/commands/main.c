@@ -61,8 +61,6 @@ static const struct command {
     {"reserve-socket", 1, 1, 0, command_reserve_socket},
     {"repair-role", 0, 0, SETTINGS | PASSWORD, command_repair_role},
     {"check-role", 0, 0, SETTINGS, command_check_role},
-    {"check-password", 0, 0, SETTINGS, command_check_password},
-    {"missing-programs", 0, 0, SETTINGS, command_missing_programs},
 
     /* Repairs. */
     {"rejoin", 0, 0, SETTINGS | CONVERTED | PASSWORD, standby_rejoin},

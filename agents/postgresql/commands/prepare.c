@@ -15,12 +15,10 @@
 #include "commands/run.h"
 #include "commands/set_up.h"
 #include "commands/source.h"
-#include "server/programs.h"
 #include "server/socket.h"
 
 #include <errno.h>
 #include <inttypes.h>
-#include <stdio.h>
 
 /* This file exists on a standby that has reported its copy. */
 #define REPORTED_FILE OWN_DIRECTORY "/reported"
@@ -32,28 +30,29 @@ constexpr uint64_t VERSION_MIN = 15;
 
 /* --- this node --- */
 
-void
-command_missing_programs(struct host *h, const char *const[])
+static void
+require_programs(const struct host *h)
 {
-    OCF_BUF struct buf missing = BUF_INIT(SMALL_FILE_MAX);
+    for (const char *const *name =
+             ARGV("pg_ctl", "postgres", "initdb", "pg_basebackup", "pg_controldata", "pg_rewind");
+         *name != nullptr; name++) {
+        const char *path = host_program(h, *name);
 
-    programs_find_missing(h->server, &missing);
-    (void)fputs(buf_str(&missing), stdout);
+        if (access(path, X_OK) < 0) {
+            FAIL_PLAIN("There is no %s. Install PostgreSQL, or correct programs= in " SETTINGS_FILE
+                       ".",
+                       path);
+        }
+    }
 }
 
 static void
 examine_node(struct host *h)
 {
-    OCF_BUF struct buf missing = BUF_INIT(SMALL_FILE_MAX);
     uint64_t version = 0;
 
     check_own_settings(h);
-    programs_find_missing(h->server, &missing);
-    if (missing.len > 0) {
-        FAIL_PLAIN("There is no %.*s. Install PostgreSQL, or correct programs= in " SETTINGS_FILE
-                   ".",
-                   (int)strcspn(missing.data, "\n"), missing.data);
-    }
+    require_programs(h);
     const char *said = RUN(h, host_program(h, "pg_ctl"), "--version");
 
     said += strcspn(said, "0123456789");

@@ -16,7 +16,4 @@ void command_prepare(struct host *h, const char *const arguments[]);
  */
 void command_plan(struct host *h, const char *const arguments[]);
 
-/*! \brief Print the paths of the missing programs of PostgreSQL that the cluster may run. */
-void command_missing_programs(struct host *h, const char *const arguments[]);
-
 #endif

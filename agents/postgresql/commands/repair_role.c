@@ -13,13 +13,6 @@ own_address(const struct host *h)
     return h->world.addresses[h->node.self];
 }
 
-/* A database that is being stopped says nothing about the role. */
-static void
-require_answer(struct host *h)
-{
-    (void)must_ask(h, nullptr, "SELECT");
-}
-
 const char *
 role_fault(struct host *h)
 {
@@ -29,7 +22,8 @@ role_fault(struct host *h)
     if (role_check(h->replica, own_address(h), &why) == 0) {
         return nullptr;
     }
-    require_answer(h);
+    /* A database that is being stopped says nothing about the role. */
+    (void)must_ask(h, nullptr, "SELECT");
     const char *cause = strstr(why.text, prefix_end);
 
     return pool_format("%s", cause == nullptr ? why.text : cause + strlen(prefix_end));
@@ -41,23 +35,6 @@ command_check_role(struct host *h, const char *const[])
     const char *fault = role_fault(h);
 
     say(fault == nullptr ? "usable" : pool_format("unusable: %s", fault));
-}
-
-void
-command_check_password(struct host *h, const char *const[])
-{
-    const char *text = pool_read(PASSWORD_FILE);
-
-    if (data_is_for_standby(h->server) &&
-        role_log_in(h->replica, own_address(h), nullptr, "", &h->e) < 0) {
-        require_answer(h);
-        say("rejected");
-    } else if (text != nullptr &&
-               role_has_stored(h->replica, pool_copy(text, strcspn(text, "\n")))) {
-        say("same");
-    } else {
-        say("differs");
-    }
 }
 
 static bool

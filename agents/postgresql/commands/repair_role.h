@@ -24,7 +24,4 @@ void command_repair_role(struct host *h, const char *const arguments[]);
 /*! \brief Print "usable" or "unusable: REASON". */
 void command_check_role(struct host *h, const char *const arguments[]);
 
-/*! \brief Print "rejected" if this standby could not connect again, or else "same" or "differs". */
-void command_check_password(struct host *h, const char *const arguments[]);
-
 #endif

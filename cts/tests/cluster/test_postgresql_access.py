@@ -217,8 +217,8 @@ def test_password_is_in_no_log_or_statistics(nodes):
     first = nodes[0]
     settings = "shared_preload_libraries = pg_stat_statements\nlog_min_duration_statement = 0"
     existing(first, "", settings, "CREATE EXTENSION pg_stat_statements")
-    first.sh(f"rm -f /var/log/postgresql/*; {CREATE}; {SCRIPT} repair-role")
-    log = first.sh("cat /var/log/postgresql/*")
+    first.sh(f"{CREATE}; {SCRIPT} repair-role")
+    log = first.sh("cat /srv/postgresql-node/start.log")
     statistics = first.sql("SELECT query FROM pg_stat_statements")
     for text in (log, statistics):
         assert "pg_auth_members" in text
@@ -333,7 +333,7 @@ def test_server_of_another_user_is_not_believed(nodes):
         0
     ].sh(f"""{CREATE}; install -d -o nobody /srv/other; {NOBODY} initdb -N -U postgres /srv/other
         {NOBODY} pg_ctl -D /srv/other -l /dev/null -o '-k /srv/other -h ""' start
-        ln -sf /srv/other/.s.PGSQL.5432 /run/postgresql/""")
+        chmod 755 /srv/other; ln -sf /srv/other/.s.PGSQL.5432 /run/postgresql/""")
     done = nodes[0].attempt(f"{SCRIPT} repair-role")
     nodes[0].sh(f"{NOBODY} pg_ctl -D /srv/other stop")
     assert "requirepeer" in done.stderr
@@ -349,8 +349,7 @@ def test_one_region_replicates_over_tls(nodes):
 def test_import_does_without_tls_if_that_would_change_its_rules(nodes):
     first, second, *_ = nodes
     existing(first, "hostnossl all all all scram-sha-256")
-    done = first.attempt(CREATE)
-    assert (done.returncode, "replicate without TLS" in done.stderr) == (0, True)
+    assert "replicate without TLS" in first.sh(CREATE)
     assert admits(first, second, "replication=true sslmode=disable")
 
 

@@ -5,7 +5,7 @@ import pytest
 from harness import postgresql_version, release, status
 from harness.lab_names import lab_name
 from harness.manual import commands, run, run_by_prompt
-from harness.postgresql_alone import Node, inside
+from harness.postgresql_alone import Node
 from harness.postgresql_two_nodes import switch_over
 from harness.replicated_postgresql import (
     SCRIPT,
@@ -38,7 +38,7 @@ def wait_for_notes(lab, *wanted):
 
 @pytest.mark.parametrize("count", [2, 3])
 def test_replicated_database_is_secured_under_a_writer(agents, tmp_path, count):
-    """Three nodes convert their files as they do when a removed service is set up again."""
+    """The nodes convert their files as they do after the restore of an old volume."""
     released = release.build(release.FOURTH) / "build/libexec/postgresql"
     with three_zones(lab_name(f"pgsecure{count}"), count, agents=agents) as lab:
         first, *others = nodes = [Node(lab, name) for name in lab.topology.nodes]
@@ -47,8 +47,8 @@ def test_replicated_database_is_secured_under_a_writer(agents, tmp_path, count):
             node.sh(f"mount --bind {released} {SCRIPT}; {SCRIPT} prepare; umount {SCRIPT}")
         create_table(lab, "n1")
         first.sh(f"{released} hand-over")
-        for node in nodes if count == 3 else ():
-            node.sh(inside("convert_files"))
+        for node in nodes:
+            assert "are converted" in node.sh(f"{SCRIPT} repair")
         load(lab)
         # The check would fail if it trusted the search_path.
         first.sh("""pg psql -h /tmp template1 -c 'CREATE TABLE public.pg_hba_file_rules ();

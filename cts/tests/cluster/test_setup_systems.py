@@ -193,14 +193,13 @@ def test_replication_on_two_nodes(agents, tmp_path):
         for node in operator.nodes:
             mode = lab.exec(node, "stat", "-c", "%U %a", "/etc/ocf-aws/postgresql.password")
             assert mode.stdout == "root 600\n"
-        rejoin = "--rejoin=/usr/libexec/ocf-aws/postgresql rejoin"
         insert, read = create_table(operator, f"{drawn.name}-vip", drawn.ip)
         check_shut_out(lab, drawn.ip, 5432)
         with (
             querying(lab, "client", setup.as_shop(drawn.ip)) as held,
             operator.resetting(held, "client", drawn.ip, f"{drawn.name}-vip"),
         ):
-            operator.accept(tmp_path, "client", rejoin, setup.writer(insert))
+            operator.accept(tmp_path, "client", setup.writer(insert))
         assert setup.lost_writes(lab, "client", read) == set()
 
 
