@@ -62,6 +62,13 @@ end_work(struct node *n)
     return DO(n, end_repair);
 }
 
+/* The commits of the other one of two nodes may wait until it reads this. */
+static int
+report_end_of_run(struct node *n)
+{
+    return DO(n, report, &(struct report){.run = RUN_NONE});
+}
+
 int
 clone_stop(struct node *n)
 {
@@ -71,11 +78,11 @@ clone_stop(struct node *n)
     (void)DO(n, note_resting, false);
     DO(n, forget_written);
     (void)DO(n, detach);
-    /* The commits of the other one of two nodes wait until it reads this. */
-    (void)DO(n, report, is_pair(n) ? &(struct report){.run = RUN_NONE} : nullptr);
+    (void)(is_pair(n) ? 0 : DO(n, report, nullptr));
     (void)DO(n, set_score, n->self, SCORE_NONE);
     (void)DO(n, explain, nullptr);
-    return 0;
+    /* Without this report, only a fencing lets these commits go on. */
+    return is_pair(n) ? report_end_of_run(n) : 0;
 }
 
 /* --- promotion and demotion --- */
@@ -109,6 +116,7 @@ open_for_writing(struct node *n, const struct server_view *view, struct comparis
                 : record_next(n, c);
 
     TRY(remember_own_promotion(n, c, reopens));
+    TRY(is_pair(n) ? pair_require_told(n, c->reports, is_forced) : 0);
     TRY(view->role == SERVER_DOWN && !reopens ? DO(n, start_standby) : 0);
     TRY(DO(n, store_record, &record));
     TRY(c->volumes == VOLUMES_OWN ? 0 : DO(n, accept_volumes));
@@ -457,7 +465,14 @@ clone_probe(struct node *n)
     if (view.role == SERVER_PRIMARY) {
         return probe_primary(n, &view, &notes);
     }
-    return view.role == SERVER_STANDBY ? INSTANCE_UNPROMOTED : without_server(n, &view, &notes);
+    if (view.role == SERVER_STANDBY) {
+        return INSTANCE_UNPROMOTED;
+    }
+    const enum instance_state state = without_server(n, &view, &notes);
+
+    /* The node may be back before the other one has seen it down, and then stay in standby mode. */
+    return is_pair(n) && state == INSTANCE_STOPPED && report_end_of_run(n) < 0 ? INSTANCE_FAILED
+                                                                               : state;
 }
 
 /* --- the operator --- */

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "actions/comparison.h"
 
-#include "actions/pair.h"
 #include "base/buffer.h"
 
 #include <stdio.h>
@@ -76,6 +75,35 @@ can_reopen(const struct node *n, const struct server_view *view, const struct da
            (p->state == RECORD_MISSING || is_own(n, p));
 }
 
+/*
+ * One of two nodes that was alone gives that up when it sees all of its data on the other one. Only
+ * then is the other one promoted, so this one cannot take itself for the last active one later.
+ */
+static int
+review_claim(struct node *n, const struct server_view *view, struct comparison *c)
+{
+    const struct member *other = &c->reports[1 - n->self].member;
+    const struct position end = recorded_end(c->data.end, &c->data.record);
+    /* The original volume of a restored node has the commits that followed the snapshot. */
+    const bool is_covered = view->role != SERVER_ORPHANED && c->volumes == VOLUMES_OWN &&
+                            !other->is_restored && position_exists(end) &&
+                            includes(member_end(other), end);
+    struct claim claim = {};
+
+    TRY(DO(n, read_claim, &claim));
+    c->reports[n->self].member.was_alone = !claim.is_replicated && !is_covered;
+    return claim.is_replicated || !is_covered
+               ? 0
+               : DO(n, store_claim, (struct claim){.is_replicated = true});
+}
+
+/* The cluster erases the copy of a node that leaves it, and a restore needs a reboot. */
+static bool
+is_sure(const struct node *n, const struct server_view *view, const struct memory *m)
+{
+    return pair_is_vouched(m, view) || (m->has_own_copy && m->unfollowed == n->self);
+}
+
 int
 comparison_prepare(struct node *n, const struct server_view *view, struct comparison *c)
 {
@@ -88,11 +116,8 @@ comparison_prepare(struct node *n, const struct server_view *view, struct compar
         .run = pair_run(n, view),
         .member = {.record = c->data.record, .is_restored = c->volumes != VOLUMES_OWN}};
     if (is_pair(n)) {
-        struct claim claim = {};
-
-        TRY(DO(n, read_claim, &claim));
-        own->member.was_alone = !claim.is_replicated;
-        own->member.is_sure = pair_is_sure(n, view, &c->memory);
+        TRY(review_claim(n, view, c));
+        own->member.is_sure = is_sure(n, view, &c->memory);
     }
     /*
      * A primary that has crashed usually has records that nobody was told about. The standbys need

@@ -31,7 +31,7 @@ struct memory {
     size_t forced; /* the member that the operator has accepted with `forced_end`, or NO_MEMBER */
     struct position forced_end;
     uint64_t vouched_run; /* of the standby of two, which has all commits while it lasts */
-    bool has_own_copy;    /* this node has not left the cluster since a memory was written */
+    bool has_own_copy;    /* this node has got it, and has not left the cluster since */
 };
 
 enum repair_state { REPAIR_NONE, REPAIR_RUNNING, REPAIR_FAILED };
@@ -65,6 +65,27 @@ struct node {
     uint64_t now_s;
     struct err *e;
 };
+
+static inline bool
+is_pair(const struct node *n)
+{
+    return n->n == 2;
+}
+
+/*! \brief Return the run for a report. Three nodes tell none. */
+static inline uint64_t
+pair_run(const struct node *n, const struct server_view *view)
+{
+    return is_pair(n) ? view->run : RUN_UNKNOWN;
+}
+
+/*! \brief Whether the active node has vouched for this run. Only the own copy outlasts that node.
+ */
+static inline bool
+pair_is_vouched(const struct memory *m, const struct server_view *view)
+{
+    return run_is_alive(view->run) && m->has_own_copy && m->vouched_run == view->run;
+}
 
 struct effects {
     /* --- facts --- */
@@ -103,6 +124,7 @@ struct effects {
     /* --- two nodes --- */
     int (*read_claim)(struct node *n, struct claim *ret);
     int (*store_claim)(struct node *n, struct claim claim);
+    bool (*is_present)(struct node *n, size_t member);      /* in this partition of Corosync */
     bool (*is_down)(struct node *n, size_t member);         /* it was fenced or shut down */
     int (*let_commit_alone)(struct node *n, bool is_alone); /* it takes effect some time later */
     int (*enforce_waiting)(struct node *n, size_t member);  /* afterwards commits really wait */

@@ -11,12 +11,16 @@ other(const struct node *n)
     return 1 - n->self;
 }
 
-/* The cluster erases the copy of a node that leaves it, and a restore needs a reboot. */
-bool
-pair_is_sure(const struct node *n, const struct server_view *view, const struct memory *m)
+int
+pair_require_told(struct node *n, const struct report *reports, bool is_forced)
 {
-    return (run_is_alive(view->run) && m->vouched_run == view->run) ||
-           (m->has_own_copy && m->unfollowed == n->self);
+    const bool is_declared_off = is_forced && reports[other(n)].run == RUN_UNKNOWN;
+
+    return is_declared_off || DO(n, is_present, other(n)) || DO(n, is_down, other(n))
+               ? 0
+               : err_set(n->e, ERR_CONFLICT,
+                         "the database is not promoted: %s is cut off, and not fenced yet",
+                         n->names[other(n)]);
 }
 
 /* The memory is written even if it has not changed, because the other node may have lost it. */
@@ -28,7 +32,7 @@ remember_run(struct node *n, uint64_t run)
     TRY(DO(n, recall, &m));
     m.serial++;
     m.vouched_run = run;
-    return DO(n, remember, &m, false);
+    return DO(n, remember, &m, true);
 }
 
 /* A node that is only cut off has no report here, and is not down. */
@@ -115,6 +119,10 @@ pair_vouch(struct node *n)
     TRY(DO(n, await_receipt, other(n)));
     TRY(DO(n, store_claim, (struct claim){.is_replicated = true, .vouched_run = run}));
     TRY(remember_run(n, run));
+    /* Behind a cut it has not got that, and the cut may end without a fencing. */
+    if (!DO(n, is_present, other(n))) {
+        return err_set(n->e, ERR_CONNECT, "%s is cut off", n->names[other(n)]);
+    }
     DO(n, note_link, view.links[other(n)].id);
     return 0;
 }

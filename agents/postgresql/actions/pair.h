@@ -12,21 +12,12 @@
  * late or lost message can make that knowledge wrong.
  */
 
-static inline bool
-is_pair(const struct node *n)
-{
-    return n->n == 2;
-}
-
-/*! \brief Return the run for a report. Three nodes tell none. */
-static inline uint64_t
-pair_run(const struct node *n, const struct server_view *view)
-{
-    return is_pair(n) ? view->run : RUN_UNKNOWN;
-}
-
-/*! \brief Whether this node's database has all commits, whatever the other one has. */
-bool pair_is_sure(const struct node *n, const struct server_view *view, const struct memory *m);
+/*!
+ * \brief Fail unless the other node has got the memory of this promotion, or has lost its own
+ *
+ * Behind a cut it would stay sure of its data, and take over if it won the fencing.
+ */
+int pair_require_told(struct node *n, const struct report *reports, bool is_forced) OCF_MUST_CHECK;
 
 /*!
  * \brief Let the active database commit alone, unless a standby may be about to take over

@@ -2,7 +2,6 @@
 #include "actions/standby.h"
 
 #include "actions/comparison.h"
-#include "actions/pair.h"
 
 #include <sys/param.h>
 
@@ -82,7 +81,7 @@ is_vouched(struct node *n, const struct server_view *view)
 {
     struct memory m = {};
 
-    return run_is_alive(view->run) && DO(n, recall, &m) == 0 && m.vouched_run == view->run;
+    return run_is_alive(view->run) && DO(n, recall, &m) == 0 && pair_is_vouched(&m, view);
 }
 
 /* The active one of two nodes reads the run of its standby only when that makes a connection. */

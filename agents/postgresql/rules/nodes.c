@@ -185,10 +185,7 @@ pair_may_promote(const struct membership *m, size_t self, struct position forced
     if (!position_exists(member_end(other))) {
         return PROMOTE_NO_MISSING;
     }
-    /* The original volume of a restored node has the commits that followed the snapshot. */
-    return other->was_alone && (other->is_restored || !includes(member_end(own), member_end(other)))
-               ? PROMOTE_NO_ALONE
-               : PROMOTE_YES;
+    return other->was_alone ? PROMOTE_NO_ALONE : PROMOTE_YES;
 }
 
 bool

@@ -145,7 +145,11 @@ attributes_report(struct node *n, const struct report *r)
     TRY(write_own(n, WROTE_STATE, STATE(n), buf_str(&text), true));
     struct reading reading = {.node = n, .reports = w->reports, .awaited = buf_str(&text)};
 
-    while (r != nullptr && position_exists(r->member.end) && !w->has_fresh_reports) {
+    /* The active one of two nodes would vouch for an earlier run if it saw the connection first. */
+    const bool is_awaited =
+        r != nullptr && (position_exists(r->member.end) || (run_is_alive(r->run) && !r->is_active));
+
+    while (is_awaited && !w->has_fresh_reports) {
         TRY(read_reports(&reading));
         w->has_fresh_reports = reading.n_awaited > 0;
         if (!w->has_fresh_reports && pause_or_give_up(n, d, STATE(n)) < 0) {
@@ -199,15 +203,14 @@ static void
 take_memory(void *arg, const char *node, const char *value)
 {
     struct reading *r = arg;
-    const bool has_own_copy = r->memory->has_own_copy ||
-                              (member_named(r->node, node) == r->node->self && value[0] != '\0');
     struct memory m;
 
-    if (memory_parse(r->node, value, &world_of(r->node)->memory, &m) &&
-        m.serial > r->memory->serial) {
-        *r->memory = m;
+    if (memory_parse(r->node, value, &world_of(r->node)->memory, &m)) {
+        m.has_own_copy = member_named(r->node, node) == r->node->self;
+        if (m.serial > r->memory->serial || (m.serial == r->memory->serial && m.has_own_copy)) {
+            *r->memory = m;
+        }
     }
-    r->memory->has_own_copy = has_own_copy;
     r->n_awaited += strcmp(value, r->awaited) == 0;
 }
 
@@ -245,8 +248,9 @@ attributes_recall(struct node *n, struct memory *ret)
 }
 
 /*
- * Pacemaker deletes the attributes of a node that leaves, so each other node gets a copy. A
- * promotion also replaces this node's copy, which may have a consent of the operator.
+ * Pacemaker deletes the attributes of a node that leaves, so each other node gets a copy. An
+ * awaited write also replaces this node's copy, which may have a consent of the operator. That
+ * comes last, so that no other node sees it before its own.
  */
 int
 attributes_remember(struct node *n, const struct memory *m, bool is_awaited)
@@ -265,9 +269,9 @@ attributes_remember(struct node *n, const struct memory *m, bool is_awaited)
     memory_format(n, &next, &text);
     forget_memory(n);
     for (size_t i = 0; i < n->n; i++) {
-        TRY(i == n->self && !is_awaited ? 0
-                                        : write_attribute(n, i, MEMORY(n), buf_str(&text), true));
+        TRY(i == n->self ? 0 : write_attribute(n, i, MEMORY(n), buf_str(&text), true));
     }
+    TRY(is_awaited ? write_attribute(n, n->self, MEMORY(n), buf_str(&text), true) : 0);
     struct reading reading = {.node = n, .memory = &next, .awaited = buf_str(&text)};
 
     while (is_awaited) {

@@ -5,6 +5,7 @@
 #include "base/log.h"
 #include "base/parse.h"
 #include "cluster/cib.h"
+#include "cluster/node_attribute.h"
 #include "server/sql.h"
 #include "state/real.h"
 #include "state/worker.h"
@@ -149,6 +150,23 @@ int
 commits_end_vouching(struct node *n)
 {
     return worker_end(n, JOB);
+}
+
+bool
+commits_is_present(struct node *n, size_t member)
+{
+    static const char *const argv[] = {"crm_node", "--partition", nullptr};
+    OCF_BUF struct buf names = BUF_INIT(NODE_DATA_MAX);
+
+    if (cib_ask(argv, world_of(n)->server.deadline, &names, n->e) < 0) {
+        return false;
+    }
+    for (char *rest = names.data, *name = nullptr; (name = strsep(&rest, " \n")) != nullptr;) {
+        if (strcasecmp(name, n->names[member]) == 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* Only a fencing and the end of a clean shutdown make the controller expect a node to be down. */

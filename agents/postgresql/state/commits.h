@@ -13,6 +13,7 @@ int commits_enforce_waiting(struct node *n, size_t member);
 int commits_await_receipt(struct node *n, size_t member);
 int commits_begin_vouching(struct node *n);
 int commits_end_vouching(struct node *n);
+bool commits_is_present(struct node *n, size_t member);
 bool commits_is_down(struct node *n, size_t member);
 
 /*! \brief Fill the members of the notes that are about these. */

@@ -408,6 +408,7 @@ const struct effects real_effects = {
     .rewind = rewind_data,
     .read_claim = commits_read_claim,
     .store_claim = commits_store_claim,
+    .is_present = commits_is_present,
     .is_down = commits_is_down,
     .let_commit_alone = commits_let_alone,
     .enforce_waiting = commits_enforce_waiting,
