@@ -3,25 +3,28 @@
 
 #include "actions/clone.h"
 #include "actions/standby.h"
-#include "nodes_model.h"
+#include "imitated_pair.h"
 
-/* The result is valid until the next call for this node. */
+#include <limits.h>
+
+/* The result is valid until the next call in this trial. */
 static struct node *
 agent_on(struct trial *t, size_t i)
 {
-    static struct node nodes[N_NODES];
-    static struct err errors[N_NODES];
+    static struct node nodes[2];
+    static struct err errors[2];
+    const bool is_overlapped = t->meanwhile != nullptr;
 
-    errors[i].code = 0;
-    nodes[i] = (struct node){.effects = t->effects,
-                             .world = t,
-                             .resource = "db",
-                             .names = {"0", "1", "2"},
-                             .n = N_NODES,
-                             .self = i,
-                             .now_s = t->cluster->clock + 1U,
-                             .e = &errors[i]};
-    return &nodes[i];
+    errors[is_overlapped].code = 0;
+    nodes[is_overlapped] = (struct node){.effects = t->effects,
+                                         .world = t,
+                                         .resource = "db",
+                                         .names = {"0", "1", "2"},
+                                         .n = t->cluster->n,
+                                         .self = i,
+                                         .now_s = t->cluster->clock + 1U,
+                                         .e = &errors[is_overlapped]};
+    return &nodes[is_overlapped];
 }
 
 static bool
@@ -42,7 +45,7 @@ static int
 count(const struct cluster *c, enum belief belief)
 {
     return (c->nodes[0].belief == belief) + (c->nodes[1].belief == belief) +
-           (c->nodes[2].belief == belief);
+           (c->n > 2 && c->nodes[2].belief == belief);
 }
 
 static bool
@@ -64,7 +67,7 @@ static bool
 may_act(const struct cluster *c)
 {
     return !c->is_unmanaged && !is_promoting(c) && count(c, BELIEF_UNPROBED) == 0 &&
-           count(c, BELIEF_LOST) == 0;
+           count(c, BELIEF_LOST) == 0 && c->cut_loser == NOBODY && !is_notifying(c, NOTICE_STOPPED);
 }
 
 static bool
@@ -95,11 +98,21 @@ believe(struct cluster *c, size_t i, enum belief belief)
 static void
 notify_all(struct cluster *c, enum notice notice, size_t about)
 {
-    for (struct machine *m = c->nodes; m < c->nodes + N_NODES; m++) {
-        if (is_started(m)) {
+    for (struct machine *m = c->nodes; m < c->nodes + c->n; m++) {
+        if (is_started(m) && (c->cut_loser == NOBODY || m == &c->nodes[about])) {
             m->notice = notice;
             m->notice_about = (uint8_t)about;
         }
+    }
+}
+
+/* Only the active one of two nodes does anything then. A stop that fails is notified too. */
+static void
+notify_stop(struct cluster *c, size_t i)
+{
+    if (c->n == 2 && c->nodes[1 - i].belief == BELIEF_PROMOTED && c->cut_loser == NOBODY) {
+        c->nodes[1 - i].notice = NOTICE_STOPPED;
+        c->nodes[1 - i].notice_about = 0;
     }
 }
 
@@ -112,7 +125,8 @@ probe(struct trial *t, size_t i)
                                           [INSTANCE_FAILED] = BELIEF_FAILED,
                                           [INSTANCE_FAILED_PROMOTED] = BELIEF_FAILED_PROMOTED};
 
-    if (t->cluster->nodes[i].belief != BELIEF_UNPROBED) {
+    if (t->cluster->nodes[i].belief != BELIEF_UNPROBED ||
+        (t->cluster->n == 2 && is_promoting(t->cluster))) {
         return false;
     }
     const enum instance_state state = clone_probe(agent_on(t, i));
@@ -143,7 +157,8 @@ start(struct trial *t, size_t i)
 {
     struct cluster *c = t->cluster;
 
-    if (c->nodes[i].belief != BELIEF_STOPPED || c->nodes[i].is_banned || !may_act(c)) {
+    if (c->nodes[i].belief != BELIEF_STOPPED || c->nodes[i].is_banned || c->nodes[i].is_held ||
+        !may_act(c)) {
         return false;
     }
     const bool has_started = succeeds(t, i, clone_start);
@@ -161,6 +176,7 @@ stop(struct trial *t, size_t i)
         return false;
     }
     believe(t->cluster, i, succeeds(t, i, clone_stop) ? BELIEF_STOPPED : BELIEF_LOST);
+    notify_stop(t->cluster, i);
     return true;
 }
 
@@ -207,7 +223,7 @@ choose_best(struct trial *t, size_t i)
 {
     const struct machine *nodes = t->cluster->nodes;
 
-    for (size_t k = 0; k < N_NODES; k++) {
+    for (size_t k = 0; k < t->cluster->n; k++) {
         if (is_started(&nodes[k]) && nodes[k].attributes.score > nodes[i].attributes.score) {
             return false;
         }
@@ -238,8 +254,9 @@ give_up_others(struct cluster *c, size_t i)
 
     c->truth.acknowledged &= history_marks(kept) | (uint8_t)~c->truth.waived;
     c->truth.is_closed_cleanly = false;
+    c->truth.given_up = c->n == 2 ? 2U >> i : 0;
     /* Of two branches, either may be the one that is left behind in the end. */
-    for (size_t k = 0; k < N_NODES; k++) {
+    for (size_t k = 0; k < c->n; k++) {
         if (!history_includes(kept, c->nodes[k].disk.history)) {
             c->truth.excused |= 1U << k | 1U << i;
         }
@@ -272,6 +289,9 @@ notify(struct trial *t, size_t i)
     switch (m->notice) {
     case NOTICE_NONE:
         return false;
+    case NOTICE_STOPPED:
+        (void)!clone_after_stop(agent_on(t, i));
+        break;
     case NOTICE_STARTED:
         (void)!clone_after_start(agent_on(t, i));
         break;
@@ -289,7 +309,8 @@ notify(struct trial *t, size_t i)
 static bool
 fence(struct trial *t, size_t i)
 {
-    if (t->cluster->nodes[i].belief != BELIEF_LOST || t->cluster->is_unmanaged) {
+    if ((t->cluster->nodes[i].belief != BELIEF_LOST && t->cluster->cut_loser != i) ||
+        t->cluster->is_unmanaged) {
         return false;
     }
     cluster_switch_off(t->cluster, i);
@@ -337,6 +358,52 @@ repair(struct trial *t, size_t i)
 }
 
 static bool
+vouch(struct trial *t, size_t i, int n_effects)
+{
+    if (!t->cluster->nodes[i].run.vouching.is_running) {
+        return false;
+    }
+    imitated_vouch(agent_on(t, i), n_effects);
+    return true;
+}
+
+static bool
+vouch_on(struct trial *t, size_t i)
+{
+    return vouch(t, i, INT_MAX);
+}
+
+static bool
+vouch_a_little(struct trial *t, size_t i)
+{
+    return vouch(t, i, 1);
+}
+
+static bool
+drop_dead_link(struct trial *t, size_t i)
+{
+    if (t->cluster->nodes[i].run.dead_link == 0) {
+        return false;
+    }
+    t->cluster->nodes[i].run.dead_link = 0;
+    return true;
+}
+
+/* The cluster has done all that it can do before a node returns, or an operator helps. */
+static bool
+wait_in_vain(struct trial *t, size_t i)
+{
+    struct cluster *c = t->cluster;
+
+    if (c->n != 2 || c->nodes[i].belief != BELIEF_PROMOTED || c->nodes[i].run.commits_alone ||
+        c->nodes[1 - i].run.is_connected) {
+        return false;
+    }
+    c->truth.violated |= NODES_NEEDLESS_WAITING;
+    return true;
+}
+
+static bool
 boot(struct trial *t, size_t i)
 {
     if (t->cluster->nodes[i].belief != BELIEF_OFF) {
@@ -373,11 +440,32 @@ restart(struct trial *t, size_t i)
 }
 
 static bool
+hold(struct trial *t, size_t i)
+{
+    if (t->cluster->n != 2 || !restart(t, i)) {
+        return false;
+    }
+    t->cluster->nodes[i].is_held = true;
+    return true;
+}
+
+static bool
+let_go(struct trial *t, size_t i)
+{
+    if (!t->cluster->nodes[i].is_held) {
+        return false;
+    }
+    t->cluster->nodes[i].is_held = false;
+    return true;
+}
+
+static bool
 probe_again(struct trial *t, size_t i)
 {
     struct cluster *c = t->cluster;
 
-    if (c->nodes[i].belief <= BELIEF_UNPROBED || is_promoting(c) || !spend(&c->left.pauses)) {
+    if (c->nodes[i].belief <= BELIEF_UNPROBED || is_promoting(c) || c->cut_loser != NOBODY ||
+        !spend(&c->left.pauses)) {
         return false;
     }
     believe(c, i, BELIEF_UNPROBED);
@@ -413,10 +501,10 @@ is_intact(const struct cluster *c, size_t i)
 
 /* The command refuses while an instance is promoted, and asks that silent nodes be off. */
 static bool
-may_resume_on(const struct cluster *c, size_t i)
+may_force_on(const struct cluster *c, size_t i)
 {
     return c->nodes[i].belief == BELIEF_UNPROMOTED && count(c, BELIEF_PROMOTED) == 0 &&
-           !c->truth.is_still_open;
+           !c->truth.is_still_open && c->cut_loser == NOBODY;
 }
 
 static void
@@ -431,20 +519,34 @@ accept_loss(struct trial *t, size_t i)
 static bool
 force(struct trial *t, size_t i)
 {
-    if (!may_resume_on(t->cluster, i) || !spend(&t->cluster->left.forces)) {
+    if (!may_force_on(t->cluster, i) || !spend(&t->cluster->left.forces)) {
         return false;
     }
     accept_loss(t, i);
     return true;
 }
 
+/* A node that --force has given up cannot know that before it has met the other one. */
+static bool
+is_unaware(const struct cluster *c, size_t i)
+{
+    return (c->truth.given_up & 1U << i) != 0 &&
+           (c->nodes[1 - i].attributes.end.timeline == 0 || c->cut_loser != NOBODY) &&
+           record_numbered(c->nodes[i].disk.record)->state != RECORD_SUPERSEDED;
+}
+
 static bool
 resume(struct trial *t, size_t i)
 {
-    if (!may_resume_on(t->cluster, i)) {
+    const struct cluster *c = t->cluster;
+    const bool sees_none_promoted = c->cut_loser != NOBODY || count(c, BELIEF_PROMOTED) == 0;
+
+    if (c->nodes[i].belief != BELIEF_UNPROMOTED || !sees_none_promoted || is_unaware(c, i)) {
         return false;
     }
     (void)!clone_resume(agent_on(t, i), false);
+    /* Like --force, it begins a new timeline. */
+    t->cluster->truth.is_closed_cleanly &= c->nodes[i].attributes.memory.forced != i || c->n > 2;
     return true;
 }
 
@@ -454,7 +556,7 @@ is_worth_forcing(const struct cluster *c, size_t i)
 {
     bool has_other_copy = false;
 
-    for (const struct machine *m = c->nodes; m < c->nodes + N_NODES; m++) {
+    for (const struct machine *m = c->nodes; m < c->nodes + c->n; m++) {
         has_other_copy |=
             m->attributes.advice == ADVICE_FORCE && !is_stray(record_numbered(m->disk.record));
     }
@@ -463,18 +565,35 @@ is_worth_forcing(const struct cluster *c, size_t i)
 }
 
 static bool
+are_all_intact(const struct cluster *c)
+{
+    for (size_t i = 0; i < c->n; i++) {
+        if (!is_intact(c, i) || c->nodes[i].is_restored) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool
+resume_as_advised(struct trial *t, size_t i)
+{
+    if (t->cluster->nodes[i].attributes.advice != ADVICE_RESUME || !resume(t, i)) {
+        return false;
+    }
+    t->cluster->truth.violated |= are_all_intact(t->cluster) ? NODES_NEEDLESS_OPERATOR : 0;
+    return true;
+}
+
+static bool
 force_as_advised(struct trial *t, size_t i)
 {
     struct cluster *c = t->cluster;
-    bool is_needless = true;
 
-    if (!may_resume_on(c, i) || !is_worth_forcing(c, i)) {
+    if (!may_force_on(c, i) || !is_worth_forcing(c, i)) {
         return false;
     }
-    for (size_t k = 0; k < N_NODES; k++) {
-        is_needless &= is_intact(c, k) && !c->nodes[k].is_restored;
-    }
-    c->truth.violated |= is_needless ? NODES_NEEDLESS_FORCE : 0;
+    c->truth.violated |= are_all_intact(c) ? NODES_NEEDLESS_FORCE : 0;
     accept_loss(t, i);
     return true;
 }
@@ -492,7 +611,8 @@ discard(struct trial *t, size_t i)
     }
     c->truth.violated |= is_intact(c, i) ? NODES_NEEDLESS_OPERATOR : 0;
     if (succeeds(t, i, clone_stop)) {
-        m->disk = (struct disk){};
+        m->disk = (struct disk){.is_replicated = c->n == 2};
+        c->truth.given_up = 0;
         m->is_restored = false;
         m->is_banned = false;
         database_copy(c, i, c->truth.opened);
@@ -576,20 +696,35 @@ leave(struct cluster *c, size_t i, enum belief belief)
 {
     believe(c, i, belief);
     c->nodes[i].attributes = (struct attributes){};
-    if (count(c, BELIEF_OFF) + count(c, BELIEF_LOST) == N_NODES) {
-        for (size_t k = 0; k < N_NODES; k++) {
+    if (count(c, BELIEF_OFF) + count(c, BELIEF_LEFT) + count(c, BELIEF_LOST) == c->n) {
+        for (size_t k = 0; k < c->n; k++) {
             c->nodes[k].attributes = (struct attributes){};
         }
     }
 }
 
+static void
+end_cut(struct cluster *c)
+{
+    c->cut_loser = NOBODY;
+    c->cuts_databases = false;
+    memset(c->beyond, 0, sizeof(c->beyond));
+}
+
 void
 cluster_switch_off(struct cluster *c, size_t i)
 {
+    const bool had_instance = c->nodes[i].belief > BELIEF_STOPPED;
+
+    database_fall_silent(c, i);
     database_crash(c, i, SERVER_DOWN);
     c->nodes[i].run = (struct running){.source = NOBODY};
     c->nodes[i].is_banned = false;
     leave(c, i, BELIEF_OFF);
+    end_cut(c);
+    if (had_instance) {
+        notify_stop(c, i);
+    }
 }
 
 static bool
@@ -605,10 +740,11 @@ lose_power(struct trial *t, size_t i)
 static bool
 lose_all_power(struct trial *t, size_t first)
 {
-    if (first != 0 || count(t->cluster, BELIEF_OFF) > 1 || !spend(&t->cluster->left.outages)) {
+    if (first != 0 || count(t->cluster, BELIEF_OFF) > t->cluster->n - 2 ||
+        !spend(&t->cluster->left.outages)) {
         return false;
     }
-    for (size_t i = 0; i < N_NODES; i++) {
+    for (size_t i = 0; i < t->cluster->n; i++) {
         cluster_switch_off(t->cluster, i);
     }
     return true;
@@ -628,7 +764,8 @@ crash(struct trial *t, size_t i)
 static bool
 cut_off(struct trial *t, size_t i)
 {
-    if (t->cluster->nodes[i].belief <= BELIEF_LOST || !spend(&t->cluster->left.pauses)) {
+    if (t->cluster->n == 2 || t->cluster->nodes[i].belief <= BELIEF_LOST ||
+        !spend(&t->cluster->left.pauses)) {
         return false;
     }
     database_disconnect(t->cluster, i);
@@ -636,13 +773,96 @@ cut_off(struct trial *t, size_t i)
     return true;
 }
 
-/* So does a node on which Pacemaker is restarted in maintenance mode. */
+/* So does one of three nodes on which Pacemaker is restarted in maintenance mode. */
 static bool
 return_unfenced(struct trial *t, size_t i)
 {
     if (t->cluster->nodes[i].belief != BELIEF_LOST) {
         return false;
     }
+    believe(t->cluster, i, BELIEF_UNPROBED);
+    return true;
+}
+
+/* Both of two nodes keep their quorum, so their monitors go on, and so does what has begun. */
+static bool
+cut_corosync(struct trial *t, size_t loser)
+{
+    struct cluster *c = t->cluster;
+
+    if (c->n != 2 || c->cut_loser != NOBODY || c->nodes[0].belief <= BELIEF_LOST ||
+        c->nodes[1].belief <= BELIEF_LOST || !spend(&c->left.pauses)) {
+        return false;
+    }
+    c->cut_loser = (uint8_t)loser;
+    return true;
+}
+
+static bool
+cut_network(struct trial *t, size_t loser)
+{
+    if (!cut_corosync(t, loser)) {
+        return false;
+    }
+    t->cluster->cuts_databases = true;
+    database_fall_silent(t->cluster, 0);
+    database_fall_silent(t->cluster, 1);
+    return true;
+}
+
+/* Where both sides have a value, pacemaker-attrd keeps that of the node itself. */
+static bool
+meet_again(struct trial *t, size_t i)
+{
+    struct cluster *c = t->cluster;
+
+    if (c->cut_loser != i) {
+        return false;
+    }
+    for (size_t k = 0; k < 2; k++) {
+        struct attributes *a = &c->nodes[k].attributes;
+
+        a->memory = a->memory.serial == 0 ? c->beyond[1 - k].memory : a->memory;
+        a->score = a->score == SCORE_NONE ? c->beyond[1 - k].score : a->score;
+    }
+    end_cut(c);
+    return true;
+}
+
+static bool
+break_connection(struct trial *t, size_t i)
+{
+    struct cluster *c = t->cluster;
+
+    if (c->n != 2 || !c->nodes[i].run.is_connected || !spend(&c->left.pauses)) {
+        return false;
+    }
+    database_disconnect(c, i);
+    return true;
+}
+
+/* Its database runs on, even after maintenance mode. */
+static bool
+end_pacemaker(struct trial *t, size_t i)
+{
+    struct cluster *c = t->cluster;
+
+    if (c->n != 2 || !c->is_unmanaged || c->cut_loser != NOBODY ||
+        c->nodes[i].belief <= BELIEF_LOST || !spend(&c->left.stops)) {
+        return false;
+    }
+    leave(c, i, BELIEF_LEFT);
+    return true;
+}
+
+/* See attributes_watch_daemon(). */
+static bool
+start_pacemaker(struct trial *t, size_t i)
+{
+    if (t->cluster->nodes[i].belief != BELIEF_LEFT) {
+        return false;
+    }
+    DO(agent_on(t, i), forget_written);
     believe(t->cluster, i, BELIEF_UNPROBED);
     return true;
 }
@@ -673,16 +893,19 @@ restore(struct trial *t, size_t i)
     }
     c->nodes[i].disk = c->snapshots[i];
     c->nodes[i].is_restored = true;
+    /* It cannot know which of its commits it had acknowledged alone. */
+    c->truth.excused |= c->n == 2 && !c->nodes[i].disk.is_replicated ? 1U << i : 0;
     c->snapshots[i] = (struct disk){};
     if (c->left.restores == 0) {
         memset(c->snapshots, 0, sizeof(c->snapshots));
     }
-    for (size_t k = 0; k < N_NODES; k++) {
+    for (size_t k = 0; k < c->n; k++) {
         kept |= history_marks(c->nodes[k].disk.history);
     }
     c->truth.acknowledged &= kept;
     c->truth.is_closed_cleanly &= c->truth.opened != i;
     c->truth.n_restores++;
+    c->truth.alone[i] = 0;
     return true;
 }
 
@@ -699,16 +922,26 @@ const struct event cluster_events[] = {
     {"ends its repair", repair, EVENT_USUAL, OVERLAPS_OTHER_NODES},
     {"ends maintenance mode", end_maintenance, EVENT_USUAL, OVERLAPS_NONE},
     {"is fenced", fence, EVENT_USUAL, OVERLAPS_OTHER_NODES},
+    {"notices that its standby is gone", drop_dead_link, EVENT_USUAL, OVERLAPS_ALL},
+    {"starts Pacemaker again", start_pacemaker, EVENT_USUAL, OVERLAPS_NONE},
+    {"goes on with its vouching", vouch_on, EVENT_BESIDE, OVERLAPS_ALL},
+    {"takes one step of its vouching", vouch_a_little, EVENT_BESIDE, OVERLAPS_ALL},
+    {"lets its commits wait in vain", wait_in_vain, EVENT_ADVISED, OVERLAPS_NONE},
+    {"may be started again", let_go, EVENT_USUAL, OVERLAPS_NONE},
     {"boots", boot, EVENT_USUAL, OVERLAPS_NONE},
     {"discard, as advised", discard, EVENT_ADVISED, OVERLAPS_NONE},
+    {"resume, as advised", resume_as_advised, EVENT_ADVISED, OVERLAPS_NONE},
     {"resume --force, as advised", force_as_advised, EVENT_ADVISED, OVERLAPS_NONE},
     {"is chosen by a late score", choose_any, EVENT_DISORDER, OVERLAPS_NONE},
     {"is no longer chosen", choose_again, EVENT_DISORDER, OVERLAPS_NONE},
     {"resume", resume, EVENT_DISORDER, OVERLAPS_NONE},
     {"returns without being fenced", return_unfenced, EVENT_DISORDER, OVERLAPS_NONE},
+    {"meets the other node before it is fenced", meet_again, EVENT_DISORDER, OVERLAPS_ALL},
     {"writes a commit", commit, EVENT_OTHER, OVERLAPS_ALL},
     {"is demoted for a move", move, EVENT_OTHER, OVERLAPS_NONE},
     {"is to be restarted", restart, EVENT_OTHER, OVERLAPS_NONE},
+    {"is to stay stopped", hold, EVENT_OTHER, OVERLAPS_NONE},
+    {"ends Pacemaker", end_pacemaker, EVENT_OTHER, OVERLAPS_OTHER_NODES},
     {"is to be probed again", probe_again, EVENT_OTHER, OVERLAPS_NONE},
     {"begins maintenance mode", begin_maintenance, EVENT_OTHER, OVERLAPS_NONE},
     {"resume --force", force, EVENT_OTHER, OVERLAPS_NONE},
@@ -720,40 +953,10 @@ const struct event cluster_events[] = {
     {"and all others lose their power", lose_all_power, EVENT_OTHER, OVERLAPS_NONE},
     {"crashes", crash, EVENT_OTHER, OVERLAPS_ALL},
     {"is cut off", cut_off, EVENT_OTHER, OVERLAPS_OTHER_NODES},
+    {"loses Corosync's link, and will lose the fencing", cut_corosync, EVENT_OTHER, OVERLAPS_ALL},
+    {"loses the network, and will lose the fencing", cut_network, EVENT_OTHER, OVERLAPS_ALL},
+    {"loses its connection", break_connection, EVENT_OTHER, OVERLAPS_ALL},
     {"gets a snapshot", take_snapshot, EVENT_OTHER, OVERLAPS_NONE},
     {"is restored", restore, EVENT_OTHER, OVERLAPS_NONE},
     {},
 };
-
-struct cluster
-cluster_new(void)
-{
-    struct cluster c = {.chosen = NOBODY, .truth.forced = NOBODY};
-    const history_id first = history_append(0, (struct wal_record){.begins_timeline = true});
-
-    for (size_t i = 0; i < N_NODES; i++) {
-        c.nodes[i].disk = (struct disk){.history = first, .is_for_standby = i != 0};
-        cluster_switch_off(&c, i);
-    }
-    database_start(&c, 0);
-    database_stop(&c, 0);
-    return c;
-}
-
-bool
-cluster_is_whole(const struct cluster *c)
-{
-    const struct machine *active = &c->nodes[c->truth.opened];
-
-    for (const struct machine *m = c->nodes; m < c->nodes + N_NODES; m++) {
-        if (m->is_restored || m->attributes.advice != ADVICE_NONE ||
-            m->disk.history != active->disk.history ||
-            (m != active &&
-             (m->belief != BELIEF_UNPROMOTED || !m->run.is_connected ||
-              m->run.source != c->truth.opened || m->attributes.score != SCORE_STANDBY))) {
-            return false;
-        }
-    }
-    return active->belief == BELIEF_PROMOTED && active->run.server == SERVER_PRIMARY &&
-           active->attributes.score == SCORE_ACTIVE;
-}

@@ -4,11 +4,12 @@
 
 #include "imitation.h"
 
-/* What can happen to three nodes: the steps of Pacemaker, of people and of clients, and faults. */
+/* What can happen to the nodes: the steps of Pacemaker, of people and of clients, and faults. */
 
 enum event_kind {
     EVENT_USUAL,   /* the first of these that changes something is the cluster's next step */
-    EVENT_ADVISED, /* the operator's next step, when the cluster has none */
+    EVENT_BESIDE,  /* likewise, but it may come early without being a disorder */
+    EVENT_ADVISED, /* the operator's next step, when the cluster has no earlier one */
     EVENT_DISORDER,
     EVENT_OTHER, /* it spends its own allowance */
 };
@@ -23,15 +24,9 @@ struct event {
     enum event_overlap overlap;
 };
 
-/* The table is in the order of the kinds, and ends with an empty row. */
+/* The table has the disorders and the other events last, and ends with an empty row. */
 extern const struct event cluster_events[];
 
-/*! \brief Return nodes that are off. The first has a new database, and the others have copies. */
-struct cluster cluster_new(void);
-
 void cluster_switch_off(struct cluster *c, size_t i);
-
-/*! \brief Whether one database is active, and both others replicate and could take over. */
-bool cluster_is_whole(const struct cluster *c);
 
 #endif

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* What the model of three nodes assumes about PostgreSQL. */
+/* What the models of two and three nodes assume about PostgreSQL. */
 #include "imitation.h"
-#include "nodes_model.h"
 
 #include <assert.h>
 
@@ -13,6 +12,12 @@ new_mark(struct cluster *c)
     assert(mark != 0);
     c->truth.marks |= mark;
     return mark;
+}
+
+static identity
+new_identity(struct cluster *c)
+{
+    return c->n == 2 ? ++c->last_identity : 0;
 }
 
 static void
@@ -28,6 +33,28 @@ database_is_stray(const struct cluster *c, size_t i)
     return (history_marks(c->nodes[i].disk.history) & c->truth.by_hand) != 0;
 }
 
+static void
+acknowledge(struct cluster *c, size_t i)
+{
+    const uint8_t marks = history_marks(c->nodes[i].disk.history);
+
+    if (!database_is_stray(c, i) && (marks & ~c->truth.acknowledged) != 0) {
+        c->truth.violated |= c->truth.opened == i ? 0 : NODES_TWO_ACTIVE;
+        c->truth.acknowledged |= marks;
+    }
+}
+
+void
+database_release(struct cluster *c, size_t i)
+{
+    const uint8_t before = c->truth.acknowledged;
+
+    if (c->nodes[i].run.server == SERVER_PRIMARY && c->nodes[i].run.commits_alone) {
+        acknowledge(c, i);
+        c->truth.alone[i] |= c->truth.acknowledged & (uint8_t)~before;
+    }
+}
+
 /* A recovery takes no time. Without standby.signal, the database goes on with its timeline. */
 void
 database_start(struct cluster *c, size_t i)
@@ -36,12 +63,15 @@ database_start(struct cluster *c, size_t i)
 
     m->run.server = m->disk.is_for_standby ? SERVER_STANDBY : SERVER_PRIMARY;
     m->disk.state = m->disk.is_for_standby ? DATA_STANDBY : DATA_UNCLEAN;
+    m->run.id = new_identity(c);
+    m->run.commits_alone = m->run.is_told_alone;
 }
 
 void
 database_commit(struct cluster *c, size_t i)
 {
     write_record(c, i, (struct wal_record){.mark = new_mark(c)});
+    database_release(c, i);
 }
 
 void
@@ -66,7 +96,7 @@ database_stop(struct cluster *c, size_t i)
 
     if (m->run.server == SERVER_PRIMARY) {
         write_record(c, i, (struct wal_record){});
-        for (size_t k = 0; k < N_NODES; k++) {
+        for (size_t k = 0; k < c->n; k++) {
             if (c->nodes[k].run.is_connected && c->nodes[k].run.source == i) {
                 database_replicate(c, k);
             }
@@ -81,6 +111,8 @@ void
 database_crash(struct cluster *c, size_t i, enum server_role remains)
 {
     c->nodes[i].run.server = (uint8_t)remains;
+    c->nodes[i].run.id = 0;
+    c->nodes[i].run.commits_alone = false;
     c->truth.is_still_open &= c->truth.opened != i;
     database_disconnect(c, i);
 }
@@ -94,28 +126,42 @@ database_replicate(struct cluster *c, size_t i)
 {
     struct machine *m = &c->nodes[i];
 
-    if (m->run.server != SERVER_STANDBY || m->run.source == NOBODY) {
+    if (m->run.server != SERVER_STANDBY || m->run.source == NOBODY || c->cuts_databases) {
         return;
     }
-    const struct machine *source = &c->nodes[m->run.source];
+    struct machine *source = &c->nodes[m->run.source];
 
     if (source->run.server != SERVER_PRIMARY ||
         history_end(source->disk.history).timeline < history_end(m->disk.history).timeline) {
         return;
     }
-    const bool is_promised = !database_is_stray(c, m->run.source);
-    const uint8_t marks = history_marks(source->disk.history);
-
     if (!history_includes(source->disk.history, m->disk.history)) {
-        c->truth.violated |= is_promised ? NODES_DIVERGED_FOLLOWS : 0;
+        c->truth.violated |= database_is_stray(c, m->run.source) ? 0 : NODES_DIVERGED_FOLLOWS;
         return;
     }
+    m->run.link = m->run.is_connected ? m->run.link : new_identity(c);
     m->run.is_connected = true;
+    source->run.dead_link = 0;
     m->disk.history = source->disk.history;
-    if (is_promised && (marks & ~c->truth.acknowledged) != 0) {
-        c->truth.violated |= c->truth.opened == m->run.source ? 0 : NODES_TWO_ACTIVE;
-        c->truth.acknowledged |= marks;
+    acknowledge(c, m->run.source);
+}
+
+/* A WAL sender reads a new setting at once. */
+struct sender
+database_sender(const struct cluster *c, size_t i, size_t member, struct place *ret)
+{
+    const struct running *own = &c->nodes[i].run;
+    const struct machine *m = &c->nodes[member];
+    const bool is_connected = m->run.is_connected && m->run.source == i;
+
+    *ret = (struct place){};
+    if (member == i || own->server != SERVER_PRIMARY || (!is_connected && own->dead_link == 0)) {
+        return (struct sender){};
     }
+    *ret = is_connected ? to_place(history_end(m->disk.history)) : own->dead_link_end;
+    return (struct sender){.id = is_connected ? m->run.link : own->dead_link,
+                           .flushed_lsn = ret->lsn,
+                           .is_awaited = !own->is_told_alone};
 }
 
 void
@@ -129,12 +175,26 @@ database_copy(struct cluster *c, size_t i, size_t source)
     d->is_for_standby = true;
     d->is_unusable = false;
     c->truth.excused &= (uint8_t)~(1U << i);
+    c->truth.alone[i] = 0;
 }
 
 void
 database_disconnect(struct cluster *c, size_t i)
 {
-    for (size_t k = 0; k < N_NODES; k++) {
+    for (size_t k = 0; k < c->n; k++) {
         c->nodes[k].run.is_connected &= k != i && c->nodes[k].run.source != i;
+    }
+    c->nodes[i].run.dead_link = 0;
+}
+
+void
+database_fall_silent(struct cluster *c, size_t i)
+{
+    struct machine *m = &c->nodes[i];
+
+    if (m->run.is_connected) {
+        c->nodes[m->run.source].run.dead_link = m->run.link;
+        c->nodes[m->run.source].run.dead_link_end = to_place(history_end(m->disk.history));
+        m->run.is_connected = false;
     }
 }

@@ -1,48 +1,24 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The effects on an imitated node. They follow state/ and server/, and check the properties. */
+#include "imitated_pair.h"
 #include "imitation.h"
-#include "nodes_model.h"
 
 #include <sys/param.h>
 
-static struct machine *
-own(const struct node *n)
-{
-    return &cluster_of(n)->nodes[n->self];
-}
-
-/* err_set() would take much of the time of a search. */
-static int
-fail(struct node *n)
-{
-    n->e->code = -ERR_SERVICE;
-    return n->e->code;
-}
-
-/* A killed action runs on to its end, but has no more effects. */
-static int
-reach(struct node *n, const char *effect)
+int
+effect_reach(struct node *n, const char *effect)
 {
     struct trial *t = n->world;
 
     if (t->n_steps++ != t->mishap_step || t->mishap == MISHAP_NONE) {
-        return trial_is_killed(t) ? fail(n) : 0;
+        return trial_is_killed(t) ? effect_fail(n) : 0;
     }
     t->struck = effect;
     if (t->mishap == MISHAP_OVERLAP) {
         t->meanwhile(t);
         return 0;
     }
-    return fail(n);
-}
-
-/* A mishap can happen here. */
-#define STEP(n) TRY(reach(n, __func__))
-
-static struct place
-to_place(struct position p)
-{
-    return (struct place){(uint8_t)p.timeline, (uint8_t)p.lsn};
+    return effect_fail(n);
 }
 
 static struct position
@@ -69,26 +45,41 @@ from_byte(uint8_t member)
     return member == NOBODY ? NO_MEMBER : member;
 }
 
+/* A node that has left the cluster cannot reach the attributes, but its workers go on. */
+#define ATTRIBUTE_STEP(n)                                                                          \
+    TRY(machine_of(n)->belief == BELIEF_LEFT ? effect_fail(n) : effect_reach(n, __func__))
+
+/* The attributes of a member, as this node's side of a cut has them. */
+static struct attributes *
+attributes_of(const struct node *n, size_t member)
+{
+    struct cluster *c = cluster_of(n);
+
+    return c->cut_loser == NOBODY || member == n->self ? &c->nodes[member].attributes
+                                                       : &c->beyond[n->self];
+}
+
 /* --- facts --- */
 
 static int
 look(struct node *n, struct server_view *ret)
 {
-    const struct machine *m = own(n);
+    const struct machine *m = machine_of(n);
 
     *ret = (struct server_view){.role = m->disk.is_for_standby ? SERVER_STANDBY : SERVER_PRIMARY};
     STEP(n);
     ret->role = m->run.server;
+    ret->run = database_runs(m) ? m->run.id : RUN_NONE;
     ret->is_open = database_runs(m);
     ret->replayed_lsn = ret->role == SERVER_STANDBY ? bare_end(m).lsn : 0;
     ret->is_streaming = m->run.is_connected;
     ret->received = ret->is_streaming ? bare_end(m) : (struct position){};
-    for (size_t i = 0; i < N_NODES && ret->role == SERVER_PRIMARY; i++) {
-        const struct machine *other = &cluster_of(n)->nodes[i];
+    for (size_t i = 0; i < n->n && ret->role == SERVER_PRIMARY; i++) {
+        struct place end;
 
-        if (other->run.is_connected && other->run.source == n->self &&
-            bare_end(other).timeline == bare_end(m).timeline) {
-            ret->standbys[i] = bare_end(other);
+        ret->links[i] = database_sender(cluster_of(n), n->self, i, &end);
+        if (end.timeline == bare_end(m).timeline) {
+            ret->standbys[i] = from_place(end);
         }
     }
     return 0;
@@ -97,7 +88,7 @@ look(struct node *n, struct server_view *ret)
 static int
 read_data(struct node *n, struct data_view *ret)
 {
-    const struct disk *d = &own(n)->disk;
+    const struct disk *d = &machine_of(n)->disk;
 
     STEP(n);
     *ret = (struct data_view){.state = d->state,
@@ -111,7 +102,7 @@ static int
 read_confirmed(struct node *n, struct position *ret)
 {
     STEP(n);
-    *ret = from_place(own(n)->disk.confirmed);
+    *ret = from_place(machine_of(n)->disk.confirmed);
     return 0;
 }
 
@@ -119,22 +110,25 @@ static int
 review_volumes(struct node *n, enum volume_state *ret)
 {
     STEP(n);
-    *ret = own(n)->is_restored ? VOLUMES_RESTORED : VOLUMES_OWN;
+    *ret = machine_of(n)->is_restored ? VOLUMES_RESTORED : VOLUMES_OWN;
     return 0;
 }
 
 static int
 read_reports(struct node *n, struct report ret[NODES_MAX])
 {
-    STEP(n);
-    for (size_t i = 0; i < N_NODES; i++) {
-        const struct attributes *a = &cluster_of(n)->nodes[i].attributes;
+    ATTRIBUTE_STEP(n);
+    for (size_t i = 0; i < n->n; i++) {
+        const struct attributes *a = attributes_of(n, i);
 
         ret[i] = (struct report){.is_active = a->is_active,
                                  .is_ready = a->is_ready,
+                                 .run = a->run,
                                  .member = {.end = from_place(a->end),
                                             .record = *record_numbered(a->record),
-                                            .is_restored = a->is_restored}};
+                                            .is_restored = a->is_restored,
+                                            .was_alone = a->was_alone,
+                                            .is_sure = a->is_sure}};
     }
     return 0;
 }
@@ -149,29 +143,37 @@ static int
 recall(struct node *n, struct memory *ret)
 {
     struct memory_copy best = {.unfollowed = NOBODY, .forced = NOBODY};
+    bool is_own = false;
 
-    STEP(n);
-    for (size_t i = 0; i < N_NODES; i++) {
-        const struct memory_copy *copy = &cluster_of(n)->nodes[i].attributes.memory;
+    ATTRIBUTE_STEP(n);
+    for (size_t i = 0; i < n->n; i++) {
+        const struct memory_copy *copy = &attributes_of(n, i)->memory;
 
-        best = copy->serial > best.serial ? *copy : best;
+        if (copy->serial > best.serial ||
+            (copy->serial == best.serial && copy->serial != 0 && i == n->self)) {
+            best = *copy;
+            is_own = i == n->self;
+        }
     }
-    best = trusts_noted_memory(own(n)) ? own(n)->run.noted_memory : best;
+    best = trusts_noted_memory(machine_of(n)) ? machine_of(n)->run.noted_memory : best;
     *ret = (struct memory){.serial = best.serial,
                            .latest = from_place(best.latest),
                            .unfollowed = from_byte(best.unfollowed),
                            .forced = from_byte(best.forced),
-                           .forced_end = from_place(best.forced_end)};
-    for (size_t i = 0; i < N_NODES; i++) {
+                           .forced_end = from_place(best.forced_end),
+                           .vouched_run = best.vouched_run,
+                           .has_own_copy = !trusts_noted_memory(machine_of(n)) && is_own};
+    for (size_t i = 0; i < n->n; i++) {
         ret->had[i] = from_place(best.had[i]);
     }
     return 0;
 }
 
 static bool
-answers(const struct machine *m)
+answers(const struct node *n, const struct machine *m)
 {
-    return m->run.server == SERVER_PRIMARY && m->belief != BELIEF_LOST;
+    return m->run.server == SERVER_PRIMARY && m->belief != BELIEF_LOST &&
+           !cluster_of(n)->cuts_databases;
 }
 
 static int
@@ -180,8 +182,8 @@ ask(struct node *n, size_t member, struct position own_end, struct source_view *
     const struct machine *source = &cluster_of(n)->nodes[member];
 
     STEP(n);
-    if (!answers(source)) {
-        return fail(n);
+    if (!answers(n, source)) {
+        return effect_fail(n);
     }
     const uint64_t first_lsn = own_end.origin == nullptr ? 0 : own_end.origin->lsn + 1;
     const history_id theirs = history_until(source->disk.history, first_lsn);
@@ -189,13 +191,13 @@ ask(struct node *n, size_t member, struct position own_end, struct source_view *
     *ret = (struct source_view){.end = history_end(source->disk.history),
                                 .record = *record_numbered(source->disk.record)};
     if (history_end(theirs).timeline != own_end.timeline ||
-        theirs == history_until(own(n)->disk.history, first_lsn)) {
+        theirs == history_until(machine_of(n)->disk.history, first_lsn)) {
         ret->shared = shared_end(ret->end, own_end);
     }
     const uint64_t last_lsn = MIN(own_end.lsn, ret->shared.lsn);
 
-    if (own(n)->is_restored && history_until(source->disk.history, last_lsn) !=
-                                   history_until(own(n)->disk.history, last_lsn)) {
+    if (machine_of(n)->is_restored && history_until(source->disk.history, last_lsn) !=
+                                          history_until(machine_of(n)->disk.history, last_lsn)) {
         ret->shared = (struct position){};
     }
     return 0;
@@ -204,20 +206,30 @@ ask(struct node *n, size_t member, struct position own_end, struct source_view *
 static bool
 receives_soon(struct node *n, struct position wanted)
 {
-    return reach(n, __func__) == 0 && own(n)->run.is_connected &&
-           !is_later(from_place(to_place(wanted)), bare_end(own(n)));
+    const bool is_primary = machine_of(n)->run.server == SERVER_PRIMARY;
+    bool has_all = effect_reach(n, __func__) == 0;
+
+    for (size_t i = 0; i < n->n; i++) {
+        const struct machine *m = &cluster_of(n)->nodes[i];
+
+        if (is_primary ? i != n->self : i == n->self) {
+            has_all &= m->run.is_connected && (!is_primary || m->run.source == n->self) &&
+                       !is_later(from_place(to_place(wanted)), bare_end(m));
+        }
+    }
+    return has_all;
 }
 
 static bool
 is_offered(struct node *n)
 {
-    return own(n)->attributes.score >= SCORE_STANDBY;
+    return machine_of(n)->attributes.score >= SCORE_STANDBY;
 }
 
 static bool
 is_unusable(struct node *n)
 {
-    return own(n)->disk.is_unusable;
+    return machine_of(n)->disk.is_unusable;
 }
 
 static bool
@@ -229,14 +241,20 @@ may_change(struct node *n)
 static struct notes
 read_notes(struct node *n)
 {
-    const struct running *r = &own(n)->run;
+    const struct running *r = &machine_of(n)->run;
 
     return (struct notes){.is_resting = r->is_resting,
                           .is_announced = r->is_announced,
+                          .is_offered = r->has_noted_score && r->noted_score >= SCORE_STANDBY,
+                          .has_told = r->noted_memory.serial != 0,
+                          .reported_run = r->noted_run,
                           .source = from_byte(r->source),
                           .source_timeline = r->source_timeline,
                           .repair = r->repair,
-                          .repair_error = ""};
+                          .repair_error = "",
+                          .commits_alone = r->is_told_alone,
+                          .is_vouching = r->vouching.is_running,
+                          .link = r->noted_link};
 }
 
 /* --- the server --- */
@@ -244,7 +262,7 @@ read_notes(struct node *n)
 static int
 detach(struct node *n)
 {
-    struct running *r = &own(n)->run;
+    struct running *r = &machine_of(n)->run;
 
     STEP(n);
     r->has_noted_score = false;
@@ -252,6 +270,7 @@ detach(struct node *n)
     r->source = NOBODY;
     r->source_timeline = 0;
     r->is_connected = false;
+    r->is_told_alone = false;
     return 0;
 }
 
@@ -259,7 +278,7 @@ static int
 keep_closed(struct node *n)
 {
     STEP(n);
-    own(n)->disk.is_for_standby = true;
+    machine_of(n)->disk.is_for_standby = true;
     return 0;
 }
 
@@ -267,10 +286,10 @@ static int
 launch(struct node *n)
 {
     STEP(n);
-    if (own(n)->run.server != SERVER_DOWN) {
-        return fail(n);
+    if (machine_of(n)->run.server != SERVER_DOWN) {
+        return effect_fail(n);
     }
-    cluster_of(n)->truth.violated |= own(n)->disk.is_unusable ? NODES_UNUSABLE_USED : 0;
+    cluster_of(n)->truth.violated |= machine_of(n)->disk.is_unusable ? NODES_UNUSABLE_USED : 0;
     database_start(cluster_of(n), n->self);
     return 0;
 }
@@ -287,12 +306,16 @@ static void
 judge_opening(struct node *n)
 {
     struct truth *t = &cluster_of(n)->truth;
+    const enum belief former = cluster_of(n)->nodes[t->opened].belief;
+    const bool is_unknown = n->n == 2 && (former == BELIEF_LEFT || former == BELIEF_UNPROBED);
 
-    t->violated |= t->is_still_open ? NODES_TWO_ACTIVE : 0;
-    t->violated |=
-        (t->acknowledged & ~history_marks(own(n)->disk.history)) != 0 ? NODES_COMMIT_LOST : 0;
+    /* One that was left running without Pacemaker must only acknowledge no commit. */
+    t->violated |= t->is_still_open && !is_unknown ? NODES_TWO_ACTIVE : 0;
+    t->violated |= (t->acknowledged & ~history_marks(machine_of(n)->disk.history)) != 0
+                       ? NODES_COMMIT_LOST
+                       : 0;
     /* A node that has missed its notification may follow without the record, like a stray. */
-    for (size_t i = 0; i < N_NODES; i++) {
+    for (size_t i = 0; i < n->n; i++) {
         t->excused |= cluster_of(n)->nodes[i].run.source == NOBODY ? 0 : 1U << i;
     }
     t->opened = (uint8_t)n->self;
@@ -306,10 +329,10 @@ static int
 start_primary(struct node *n)
 {
     STEP(n);
-    own(n)->disk.is_for_standby = false;
+    machine_of(n)->disk.is_for_standby = false;
     TRY(launch(n));
     judge_opening(n);
-    return reach(n, "the end of start_primary");
+    return effect_reach(n, "the end of start_primary");
 }
 
 static int
@@ -318,15 +341,15 @@ promote(struct node *n, struct position)
     struct truth *t = &cluster_of(n)->truth;
 
     STEP(n);
-    if (!database_runs(own(n))) {
-        return fail(n);
+    if (!database_runs(machine_of(n))) {
+        return effect_fail(n);
     }
     t->violated |= t->opened == n->self && t->is_closed_cleanly ? NODES_NEEDLESS_RECOVERY : 0;
-    if (own(n)->run.server == SERVER_STANDBY) {
+    if (machine_of(n)->run.server == SERVER_STANDBY) {
         database_promote(cluster_of(n), n->self, false);
     }
     judge_opening(n);
-    return reach(n, "the end of promote");
+    return effect_reach(n, "the end of promote");
 }
 
 static int
@@ -340,10 +363,12 @@ shut_down(struct node *n)
 static int
 admit(struct node *n, size_t member, uint32_t timeline)
 {
-    struct running *r = &own(n)->run;
+    struct running *r = &machine_of(n)->run;
 
     STEP(n);
+    cluster_of(n)->truth.given_up &= (uint8_t)~(1U << n->self);
     r->is_connected &= r->source == member;
+    r->is_told_alone = false;
     r->source = (uint8_t)member;
     r->source_timeline = (uint8_t)timeline;
     return 0;
@@ -357,11 +382,13 @@ store_record(struct node *n, const struct promotion *p)
     struct cluster *c = cluster_of(n);
 
     STEP(n);
-    own(n)->disk.record = record_number(p);
+    machine_of(n)->disk.record = record_number(p);
     /* The cluster adopts a timeline by --force, or if a DBA has begun it on the active node. */
-    if (own(n)->belief == BELIEF_PROMOTED || (p->epoch > c->clock && c->truth.forced == n->self)) {
-        c->truth.excused |= database_is_stray(c, n->self) ? ~(1U << n->self) & 7 : 0;
-        c->truth.by_hand &= (uint8_t)~history_marks(own(n)->disk.history);
+    if (machine_of(n)->belief == BELIEF_PROMOTED ||
+        (p->epoch > c->clock && c->truth.forced == n->self)) {
+        c->truth.excused |=
+            database_is_stray(c, n->self) ? ((1U << n->n) - 1) & ~(1U << n->self) : 0;
+        c->truth.by_hand &= (uint8_t)~history_marks(machine_of(n)->disk.history);
     }
     if (p->epoch > c->clock) {
         c->clock = (uint8_t)p->epoch;
@@ -373,7 +400,7 @@ store_record(struct node *n, const struct promotion *p)
 static int
 store_confirmed(struct node *n, struct position p)
 {
-    struct disk *d = &own(n)->disk;
+    struct disk *d = &machine_of(n)->disk;
 
     STEP(n);
     d->confirmed = to_place(p);
@@ -385,7 +412,7 @@ static int
 accept_volumes(struct node *n)
 {
     STEP(n);
-    own(n)->is_restored = false;
+    machine_of(n)->is_restored = false;
     return 0;
 }
 
@@ -393,8 +420,8 @@ static int
 begin_repair(struct node *n, size_t member)
 {
     STEP(n);
-    own(n)->run.repair = REPAIR_RUNNING;
-    own(n)->run.repair_source = (uint8_t)member;
+    machine_of(n)->run.repair = REPAIR_RUNNING;
+    machine_of(n)->run.repair_source = (uint8_t)member;
     return 0;
 }
 
@@ -402,8 +429,8 @@ static int
 end_repair(struct node *n)
 {
     STEP(n);
-    own(n)->run.repair = REPAIR_NONE;
-    own(n)->run.repair_source = 0;
+    machine_of(n)->run.repair = REPAIR_NONE;
+    machine_of(n)->run.repair_source = 0;
     return 0;
 }
 
@@ -427,14 +454,15 @@ static void
 judge_rewind(struct node *n, const struct machine *source)
 {
     const struct trial *t = n->world;
+    const uint8_t alone = t->cluster->truth.alone[n->self];
     const bool is_known =
-        (own(n)->disk.confirmed_marks & ~history_marks(source->disk.history)) != 0;
+        ((machine_of(n)->disk.confirmed_marks | alone) & ~history_marks(source->disk.history)) != 0;
 
     if (!t->has_saved_data && (is_known || !t->has_saved_wal)) {
         t->cluster->truth.violated |= NODES_COMMIT_ERASED;
     }
     t->cluster->truth.violated |= database_is_stray(t->cluster, n->self) ? NODES_STRAY_REWOUND : 0;
-    t->cluster->truth.violated |= own(n)->disk.is_unusable ? NODES_UNUSABLE_USED : 0;
+    t->cluster->truth.violated |= machine_of(n)->disk.is_unusable ? NODES_UNUSABLE_USED : 0;
 }
 
 /* pg_rewind does nothing if the histories show both databases on one timeline. */
@@ -443,11 +471,11 @@ rewind_data(struct node *n, size_t member)
 {
     struct cluster *c = cluster_of(n);
     const struct machine *source = &c->nodes[member];
-    struct machine *m = own(n);
+    struct machine *m = machine_of(n);
 
     STEP(n);
     if (m->run.server != SERVER_DOWN) {
-        return fail(n);
+        return effect_fail(n);
     }
     if (m->disk.state == DATA_UNCLEAN) {
         m->disk.is_for_standby = false;
@@ -455,8 +483,8 @@ rewind_data(struct node *n, size_t member)
         database_stop(c, n->self);
         TRY(keep_closed(n));
     }
-    if (!answers(source) || database_runs(m)) {
-        return fail(n);
+    if (!answers(n, source) || database_runs(m)) {
+        return effect_fail(n);
     }
     const struct position end = history_end(m->disk.history);
     const struct position theirs = history_end(source->disk.history);
@@ -466,9 +494,9 @@ rewind_data(struct node *n, size_t member)
     }
     judge_rewind(n, source);
     m->disk.is_unusable = true;
-    TRY(reach(n, "the middle of pg_rewind"));
-    if (!answers(source)) {
-        return fail(n);
+    TRY(effect_reach(n, "the middle of pg_rewind"));
+    if (!answers(n, source)) {
+        return effect_fail(n);
     }
     database_copy(c, n->self, member);
     return 0;
@@ -480,7 +508,7 @@ static int
 note_resting(struct node *n, bool is_resting)
 {
     STEP(n);
-    own(n)->run.is_resting = is_resting;
+    machine_of(n)->run.is_resting = is_resting;
     return 0;
 }
 
@@ -488,16 +516,20 @@ static int
 report(struct node *n, const struct report *r)
 {
     static const struct report none;
-    struct attributes *a = &own(n)->attributes;
+    struct attributes *a = &machine_of(n)->attributes;
 
     STEP(n);
     r = r == nullptr ? &none : r;
     a->is_active = r->is_active;
     a->is_ready = r->is_ready;
     a->is_restored = r->member.is_restored;
+    a->was_alone = r->member.was_alone;
+    a->is_sure = r->member.is_sure;
+    a->run = (identity)r->run;
     a->end = to_place(r->member.end);
     a->record = record_number(&r->member.record);
-    own(n)->run.is_announced = r->is_active;
+    machine_of(n)->run.is_announced = r->is_active;
+    machine_of(n)->run.noted_run = a->run;
     return 0;
 }
 
@@ -505,27 +537,32 @@ report(struct node *n, const struct report *r)
 static int
 remember(struct node *n, const struct memory *m, bool is_awaited)
 {
-    struct running *r = &own(n)->run;
+    struct running *r = &machine_of(n)->run;
     struct memory_copy copy = {.serial = (uint8_t)m->serial,
                                .unfollowed = to_byte(m->unfollowed),
                                .forced = to_byte(m->forced),
+                               .vouched_run = (identity)m->vouched_run,
                                .latest = to_place(m->latest),
                                .forced_end = to_place(m->forced_end)};
 
-    for (size_t i = 0; i < N_NODES; i++) {
+    for (size_t i = 0; i < n->n; i++) {
         copy.had[i] = to_place(m->had[i]);
     }
-    if (trusts_noted_memory(own(n)) && memcmp(&copy, &r->noted_memory, sizeof(copy)) == 0) {
+    if (trusts_noted_memory(machine_of(n)) && memcmp(&copy, &r->noted_memory, sizeof(copy)) == 0) {
         return 0;
     }
-    STEP(n);
+    ATTRIBUTE_STEP(n);
     copy.serial++;
     r->noted_memory = (struct memory_copy){};
-    for (size_t i = 0; i < N_NODES; i++) {
-        if (i != n->self || is_awaited) {
-            cluster_of(n)->nodes[i].attributes.memory = copy;
+    for (size_t i = 0; i < n->n; i++) {
+        if (i != n->self) {
+            attributes_of(n, i)->memory = copy;
             STEP(n);
         }
+    }
+    if (is_awaited) {
+        attributes_of(n, n->self)->memory = copy;
+        STEP(n);
     }
     r->noted_memory = copy;
     return 0;
@@ -535,13 +572,13 @@ remember(struct node *n, const struct memory *m, bool is_awaited)
 static int
 set_score(struct node *n, size_t member, enum score score)
 {
-    struct running *r = &own(n)->run;
+    struct running *r = &machine_of(n)->run;
 
     if (member == n->self && r->has_noted_score && r->noted_score == score) {
         return 0;
     }
     STEP(n);
-    cluster_of(n)->nodes[member].attributes.score = (uint8_t)score;
+    attributes_of(n, member)->score = (uint8_t)score;
     if (member == n->self) {
         r->has_noted_score = true;
         r->noted_score = (uint8_t)score;
@@ -553,20 +590,23 @@ static int
 explain(struct node *n, const char *why)
 {
     STEP(n);
-    own(n)->attributes.advice = why == nullptr                              ? ADVICE_NONE
-                                : strstr(why, "ocf-aws discard") != nullptr ? ADVICE_DISCARD
-                                : strstr(why, "--force") != nullptr         ? ADVICE_FORCE
-                                                                            : ADVICE_WAIT;
+    machine_of(n)->attributes.advice = why == nullptr                              ? ADVICE_NONE
+                                       : strstr(why, "ocf-aws discard") != nullptr ? ADVICE_DISCARD
+                                       : strstr(why, "--force") != nullptr         ? ADVICE_FORCE
+                                       : strstr(why, "ocf-aws resume") != nullptr  ? ADVICE_RESUME
+                                                                                   : ADVICE_WAIT;
     return 0;
 }
 
 static void
 forget_written(struct node *n)
 {
-    struct running *r = &own(n)->run;
+    struct running *r = &machine_of(n)->run;
 
     if (!trial_is_killed(n->world)) {
         r->is_announced = false;
+        r->noted_run = 0;
+        r->noted_link = 0;
         r->has_noted_score = false;
         r->noted_score = SCORE_NONE;
         r->noted_memory = (struct memory_copy){};
@@ -601,6 +641,16 @@ const struct effects imitated_effects = {
     .save_wal = save_wal,
     .save_data = save_data,
     .rewind = rewind_data,
+    .read_claim = imitated_read_claim,
+    .store_claim = imitated_store_claim,
+    .is_present = imitated_is_present,
+    .is_down = imitated_is_down,
+    .let_commit_alone = imitated_let_commit_alone,
+    .enforce_waiting = imitated_enforce_waiting,
+    .await_receipt = imitated_await_receipt,
+    .begin_vouching = imitated_begin_vouching,
+    .end_vouching = imitated_end_vouching,
+    .note_link = imitated_note_link,
     .note_resting = note_resting,
     .report = report,
     .remember = remember,
