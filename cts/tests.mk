@@ -102,7 +102,7 @@ ifneq ($(AGENT),patroni)
 endif
 ifneq ($(filter patroni,$(or $(AGENT),patroni)),)
 	cts/deps patroni
-	$(RUN) tools.compare_patroni --runs $(RUNS)
+	$(RUN) tools.compare_patroni --runs $(RUNS) $(OPTIONS)
 endif
 
 # --- generated files -------------------------------------------------------------------------

@@ -48,15 +48,22 @@ def _wait_replayed(lab: Lab, active: str) -> None:
     )
 
 
+def fill(lab: Lab, active: str, after_each_mb: str = "") -> int:
+    """Add the data if it is missing. Returns how many MB that were."""
+    sql(lab, active, _TABLE)
+    missing_mb = SIZE_MB - int(sql(lab, active, "SELECT pg_relation_size('ballast') >> 20"))
+    _repeat(lab, active, f"{_MEGABYTE}; {after_each_mb}", missing_mb)
+    _wait_replayed(lab, active)
+    return missing_mb
+
+
 def grow(lab: Lab) -> int:
     """Add the data if it is missing, and the spare segments, which each promotion removes.
     Returns the lowest number of spare segments on a node.
     """
     active = wait_healthy(lab)
     nodes = sorted(lab.topology.nodes, key=lambda node: node != active)
-    sql(lab, active, _TABLE)
-    missing_mb = SIZE_MB - int(sql(lab, active, "SELECT pg_relation_size('ballast') >> 20"))
-    _repeat(lab, active, f"{_MEGABYTE}; SELECT pg_switch_wal()", missing_mb)
+    missing_mb = fill(lab, active, "SELECT pg_switch_wal()")
     empty = "SELECT pg_logical_emit_message(true, '', ''); SELECT pg_switch_wal()"
     _repeat(lab, active, empty, SEGMENTS + 2 * _KEPT - missing_mb)
     for node in nodes:

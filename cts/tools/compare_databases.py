@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The clusters of PostgreSQL that `make compare` compares. Each has three machines of one lab."""
+"""The clusters of PostgreSQL that `make compare` compares. Those of Patroni share a lab with ours."""
 
 import contextlib
-import io
 import ipaddress
 import json
+import subprocess
 import sys
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
@@ -23,16 +24,18 @@ _PATRONI = (
     f"PYTHONPATH={UNPACKED}/usr/lib/python3/dist-packages",
     f"{UNPACKED}/usr/bin/patroni",
 )
-_MODES = ("default", "strict")
+MODES = ("strict", "default")
 _SETTINGS = "/srv/patroni.yml"
+_PGBENCH = f"host={VIP} dbname=postgres user=app password=app"
+_WARM_UP_TRANSACTIONS = 2000
 _DETACHED = 'cd /; setsid "$@" </dev/null >>"/var/log/$0.log" 2>&1 &'
 
 
-def scenario() -> dict[str, Any]:
-    """Return three nodes in three zones, and beside each a machine for each mode of Patroni."""
-    made = setup.new_account(SCENARIOS["three-zones"](3))
+def scenario(nodes: int, has_patroni: bool) -> dict[str, Any]:
+    """Return nodes in different zones, and beside each a machine for each mode of Patroni."""
+    made = setup.new_account(SCENARIOS["three-zones"](nodes))
     for name, node in made["nodes"].items():
-        for offset, mode in enumerate(_MODES, 1):
+        for offset, mode in enumerate(MODES if has_patroni else (), 1):
             address = str(ipaddress.ip_address(node["ip"]) + offset)
             place = {"subnet": node["subnet"], "ip": address}
             made["clients"][f"{mode}-{name}"] = made["clients"]["client"] | place
@@ -42,13 +45,13 @@ def scenario() -> dict[str, Any]:
 class Ours:
     """The cluster that `ocf-aws setup` creates."""
 
-    name = "ocf-aws"
     host = VIP
     # A fault may come at any moment of this period. Corosync's heartbeat has no long one.
     loop_s = 0
 
-    def __init__(self, lab: Lab):
+    def __init__(self, lab: Lab, name: str):
         self.lab = lab
+        self.name = name
 
     def create(self) -> None:
         setup.form_all(self.lab)
@@ -56,10 +59,9 @@ class Ours:
         # The nodes see the load of the host, at which Pacemaker would run one action at a time.
         self.lab.exec("n1", "crm_attribute", "--name=load-threshold", "--update=10000%")
         operator = setup.Operator(self.lab)
-        with contextlib.redirect_stdout(io.StringIO()):
-            operator.write_files("db", "--service=postgresql", "--data=replication", f"--ip={VIP}")
-            operator.run_aws("db")
-            operator.run_on_nodes("db", "xml")
+        operator.write_files("db", "--service=postgresql", "--data=replication", f"--ip={VIP}")
+        operator.run_aws("db")
+        operator.run_on_nodes("db", "xml")
 
     def healthy_active(self) -> str | None:
         active = healthy_active_node(self.lab)
@@ -74,6 +76,27 @@ class Ours:
 
     def bring_back(self, machine: str) -> None:
         until(lambda: self.lab.is_running(machine), SETTLE_S, f"the fencing to start {machine}", 1)
+
+    def prepare_pgbench(self, active: str) -> None:
+        sql(self.lab, active, "GRANT CREATE ON SCHEMA public TO app")
+        self.lab.exec("client", *_pgbench("--initialize", "--scale=10"), timeout_s=SETTLE_S)
+
+    @contextlib.contextmanager
+    def under_pgbench(self, active: str) -> Iterator[None]:
+        """Run four clients without a pause. They end when they lose their connections."""
+        query = "SELECT count(*) FROM pgbench_history"
+        wanted = int(sql(self.lab, active, query)) + _WARM_UP_TRANSACTIONS
+        argv = self.lab.command("client", *_pgbench("--no-vacuum", "--client=4", "--time=3600"))
+        with subprocess.Popen(argv, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as load:
+            try:
+                until(lambda: int(sql(self.lab, active, query)) > wanted, SETTLE_S, "pgbench", 1)
+                yield
+            finally:
+                load.kill()
+
+
+def _pgbench(*options: str) -> list[str]:
+    return [f"{postgresql_version.programs()}/pgbench", *options, _PGBENCH]
 
 
 class Patroni:
@@ -114,6 +137,10 @@ class Patroni:
     def bring_back(self, machine: str) -> None:
         switch(self.lab, machine, "on")
         self._start(machine)
+
+    def power_off(self) -> None:
+        for machine in self._addresses:
+            switch(self.lab, machine, "off")
 
     def _ask(self, machine: str, path: str, *options: str) -> str:
         url = f"http://{self._addresses[machine]}:8008/{path}"

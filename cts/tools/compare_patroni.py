@@ -1,14 +1,17 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Compares PostgreSQL on three nodes under ocf-aws and under Patroni.
+"""Compares PostgreSQL under ocf-aws with Patroni, and with ocf-aws 0.4.0.
 
 The clusters run side by side, each with a client that commits every 50 ms. They take turns for
 switchovers, whose time depends on the processor. They lose their active nodes independently, because
 that time is mostly timeouts. The result is the longest time without a commit.
 
-The report is printed, and written to build/compare with all figures. A lost commit is an error.
+The report is printed, and written to build/compare with all figures, also after a failure. A lost
+commit is an error.
 """
 
 import argparse
+import contextlib
+import io
 import itertools
 import json
 import os
@@ -19,19 +22,37 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from dataclasses import asdict, dataclass, field
+from pathlib import Path
 
+from harness import large_database, release, status
 from harness.agent_runner import AGENTS, BUILD
 from harness.progress import logs_kept_on_error, say
 from harness.replicated_postgresql import RESOURCE, SETTLE_S, Writer, create_table, writing
+from harness.suite import positive
 from lab.handle import Lab
 from lab.state import LabError, clean_up_on_sigterm, until
 
-from tools.compare_databases import Ours, Patroni, scenario
+from tools import compare_rest
+from tools.compare_databases import MODES, Ours, Patroni, scenario
+from tools.compare_rest import Cost
 from tools.failover import steps
 
 OUTPUT = BUILD / "compare"
-EVENTS = SWITCHOVER, KILL = "switchover", "node killed"
+PARTS = ("rest", "kills", "two-nodes", "switchovers", "pgbench", "large")
+EVENTS = SWITCHOVER, KILL, BUSY, LARGE = (
+    "switchover",
+    "node killed",
+    "switchover under pgbench",
+    "the same with 2 GB",
+)
+OURS, PAIR = "ocf-aws", "ocf-aws, two nodes"
+# The names of the same clusters with version 0.4.0.
+FORMER = {OURS: "ocf-aws 0.4.0", PAIR: "ocf-aws 0.4.0, two nodes"}
 STOPPING_S = 2
+# The first is the longest cycle of a monitor at rest.
+REST_S, WRITES_S = 60, 30
+# A client's first connection is told to the other nodes by the next monitor of the address.
+CONNECTION_SHARED_S = 12
 BETWEEN, RECONNECTING = "between actions", "standbys and client reconnect"
 
 System = Ours | Patroni
@@ -69,61 +90,172 @@ def _wait_healthy(system: System) -> str:
     return until(system.healthy_active, 2 * SETTLE_S, f"all databases of {system.name}", 1)
 
 
-def _observe(system: System, writer: Writer, event: str, delay_s: float = 0) -> Outage:
-    active = _wait_healthy(system)
-    time.sleep(delay_s)
-    since = time.monotonic()
-    writer.wait_write()
-    if event == SWITCHOVER:
-        system.switch_over(active)
-    else:
-        system.lab.kill(active)
-    writer.wait_write()
-    gaps = itertools.pairwise(commit.t for commit in writer.commits(since))
-    began, ended = max(gaps, key=lambda gap: gap[1] - gap[0])
-    say(f"{system.name}, {event}: {ended - began:.2f} s without a commit", sys.stderr)
-    parts = {}
-    if isinstance(system, Ours):
-        parts = split(steps.recorded(system.lab, RESOURCE, active, 0, since), began, ended)
-    if event == KILL:
-        system.bring_back(active)
-    return Outage(system.name, event, ended - began, parts)
-
-
 def _create(system: System) -> None:
     system.create()
     create_table(system.lab, _wait_healthy(system))
     say(f"{system.name} replicates", sys.stderr)
 
 
-def _kill(system: System, writer: Writer, runs: int) -> list[Outage]:
-    """Kill active nodes at moments that are spread over the system's loop, and count the rows."""
-    delays = (system.loop_s * (run + 0.5) / runs for run in range(runs))
-    outages = [_observe(system, writer, KILL, delay_s) for delay_s in delays]
-    if lost := writer.losses(_wait_healthy(system)):
-        raise LabError(f"{system.name} has lost {len(lost)} commits, the first in {lost[0]}")
-    return outages
+class Comparison:
+    """The clusters that some parts need, and what has been measured."""
 
+    def __init__(self, parts: list[str], runs: int):
+        self.outages: list[Outage] = []
+        self.costs: list[Cost] = []
+        self.version = ""
+        self._parts = parts
+        self._runs = runs
+        self._ours: dict[str, Ours] = {}
+        self._rivals: list[Patroni] = []
+        self._writers: dict[str, Writer] = {}
+        # Each ends a system, which would otherwise take the processor from the next part.
+        self._ends: dict[str, ExitStack] = {}
+        self._everything = ExitStack()
 
-def measure(lab: Lab, systems: list[System], runs: int) -> list[Outage]:
-    lab.control.settings(stopping_s=STOPPING_S, stopping_without_os_s=STOPPING_S)
-    with ExitStack() as clients, ThreadPoolExecutor() as pool:
-        list(pool.map(_create, systems))
-        pairs = [
-            (one, clients.enter_context(writing(lab, OUTPUT / f"client-{n}.jsonl", host=one.host)))
-            for n, one in enumerate(systems)
-        ]
-        outages = [_observe(*pair, SWITCHOVER) for pair in pairs * runs]
-        for kills in pool.map(lambda pair: _kill(pair[0], pair[1], runs), pairs):
-            outages += kills
-    return outages
+    def run(self, lab_name: str) -> None:
+        with self._everything:
+            self._start_labs(lab_name)
+            with ThreadPoolExecutor(len(self._ends)) as pool:
+                with contextlib.redirect_stdout(io.StringIO()):
+                    list(pool.map(_create, [*self._ours.values(), *self._rivals]))
+                self._measure_timeouts(pool)
+            self._measure_switchovers()
+
+    def _wants(self, *parts: str) -> bool:
+        return any(part in self._parts for part in parts)
+
+    def _start_lab(self, name: str, lab_name: str, nodes: int, agents: Path) -> None:
+        has_patroni = name == OURS and self._wants("kills", "switchovers")
+        end = self._ends[name] = self._everything.enter_context(ExitStack())
+        made = scenario(nodes, has_patroni)
+        lab = end.enter_context(
+            Lab.running(lab_name, scenario=made, agents=agents, with_cluster=False)
+        )
+        end.enter_context(logs_kept_on_error(lab, OUTPUT / lab_name))
+        lab.control.settings(stopping_s=STOPPING_S, stopping_without_os_s=STOPPING_S)
+        self._ours[name] = Ours(lab, name)
+        for mode in MODES if has_patroni else ():
+            self._rivals.append(rival := Patroni(lab, mode))
+            self._ends[rival.name] = self._everything.enter_context(ExitStack())
+            self.version = rival.version()
+
+    def _start_labs(self, prefix: str) -> None:
+        if self._parts != ["two-nodes"]:
+            self._start_lab(OURS, prefix, 3, AGENTS)
+        if self._wants("rest", "two-nodes"):
+            self._start_lab(PAIR, f"{prefix}2", 2, AGENTS)
+        if self._wants("rest"):
+            former = release.build(release.FIFTH) / "build" / "agents"
+            self._start_lab(FORMER[OURS], f"{prefix}3old", 3, former)
+            self._start_lab(FORMER[PAIR], f"{prefix}2old", 2, former)
+
+    def _end(self, *names: str) -> None:
+        for name in names:
+            self._ends.pop(name, ExitStack()).close()
+
+    def _start_client(self, system: System) -> None:
+        if system.name not in self._writers:
+            record = OUTPUT / f"client-{len(self._writers)}.jsonl"
+            client = writing(system.lab, record, host=system.host)
+            self._writers[system.name] = self._ends[system.name].enter_context(client)
+
+    def _measure_timeouts(self, pool: ThreadPoolExecutor) -> None:
+        """Kill nodes. Patroni needs longer for that, which leaves the time to watch ours at rest."""
+        for rival in self._rivals:
+            self._start_client(rival)
+        kills = [pool.submit(self._kill, rival) for rival in self._rivals if self._wants("kills")]
+        if self._wants("rest"):
+            self._measure_rest()
+            self._end(*FORMER.values())
+        if self._wants("kills"):
+            self._start_client(self._ours[OURS])
+            self._kill(self._ours[OURS])
+        for each in kills:
+            each.result()
+
+    def _measure_rest(self) -> None:
+        active = {name: (each.lab, _wait_healthy(each)) for name, each in self._ours.items()}
+        for name in FORMER:
+            status.wait_for(*active[name], None)
+        self.costs += compare_rest.measure(active, f"at rest, {REST_S} s", REST_S)
+        for system in self._ours.values():
+            self._start_client(system)
+        time.sleep(CONNECTION_SHARED_S)
+        self.costs += compare_rest.measure(active, f"under writes, {WRITES_S} s", WRITES_S)
+
+    def _kill(self, system: System) -> None:
+        """Kill active nodes at moments that are spread over the system's loop."""
+        for run in range(self._runs):
+            active = _wait_healthy(system)
+            time.sleep(system.loop_s * (run + 0.5) / self._runs)
+            self._observe(system, active, KILL)
+            system.bring_back(active)
+        self._count_rows(system)
+
+    def _measure_switchovers(self) -> None:
+        if self._wants("two-nodes"):
+            self._switch_over([self._ours[PAIR]])
+        self._end(PAIR)
+        if self._wants("switchovers"):
+            self._switch_over([self._ours[OURS], *self._rivals])
+        for rival in self._rivals:
+            self._end(rival.name)
+            rival.power_off()
+        if self._wants("pgbench", "large"):
+            self._switch_over_under_pgbench(self._ours[OURS])
+
+    def _switch_over(self, systems: list[System]) -> None:
+        for system in systems * self._runs:
+            self._start_client(system)
+            self._observe(system, _wait_healthy(system), SWITCHOVER)
+        for system in systems:
+            self._count_rows(system)
+
+    def _switch_over_under_pgbench(self, ours: Ours) -> None:
+        self._start_client(ours)
+        ours.prepare_pgbench(_wait_healthy(ours))
+        for part, event in (("pgbench", BUSY), ("large", LARGE)):
+            for _ in range(self._runs if self._wants(part) else 0):
+                if event == LARGE:
+                    large_database.fill(ours.lab, _wait_healthy(ours))
+                active = _wait_healthy(ours)
+                with ours.under_pgbench(active):
+                    self._observe(ours, active, event)
+        self._count_rows(ours)
+
+    def _observe(self, system: System, active: str, event: str) -> None:
+        writer = self._writers[system.name]
+        since = time.monotonic()
+        writer.wait_write()
+        if event == KILL:
+            system.lab.kill(active)
+        else:
+            system.switch_over(active)
+        writer.wait_write()
+        gaps = itertools.pairwise(commit.t for commit in writer.commits(since))
+        began, ended = max(gaps, key=lambda gap: gap[1] - gap[0])
+        say(f"{system.name}, {event}: {ended - began:.2f} s without a commit", sys.stderr)
+        parts = {}
+        if system.name == OURS:
+            parts = split(steps.recorded(system.lab, RESOURCE, active, 0, since), began, ended)
+        self.outages.append(Outage(system.name, event, ended - began, parts))
+
+    def _count_rows(self, system: System) -> None:
+        if lost := self._writers[system.name].losses(_wait_healthy(system)):
+            raise LabError(f"{system.name} has lost {len(lost)} commits, the first in {lost[0]}")
 
 
 # --- the report ----------------------------------------------------------------------------------
 
 
+def _table(head: list[str], rows: list[list[str]]) -> Iterator[str]:
+    if rows:
+        yield from (f"| {' | '.join(row)} |" for row in (head, ["---"] * len(head), *rows))
+        yield ""
+
+
 def report(outages: list[Outage]) -> Iterator[str]:
-    """Yield the lines of the report."""
+    """Yield the lines about the outages."""
 
     def of(system: str, event: str) -> list[Outage]:
         return [one for one in outages if (one.system, one.event) == (system, event)]
@@ -133,51 +265,79 @@ def report(outages: list[Outage]) -> Iterator[str]:
 
     def cell(system: str, event: str) -> str:
         seconds = [one.seconds for one in of(system, event)]
-        return f"{median(system, event):.1f} ({min(seconds):.1f} to {max(seconds):.1f})"
+        if not seconds:
+            return ""
+        return f"{median(system, event):.2f} ({min(seconds):.2f} to {max(seconds):.2f})"
 
-    rivals = sorted({one.system for one in outages} - {Ours.name})
-    yield f"| seconds without a commit: median (range) | {' | '.join(EVENTS)} |"
-    yield "|---|---|---|"
-    for system in (Ours.name, *rivals):
-        yield f"| {system} | {' | '.join(cell(system, event) for event in EVENTS)} |"
-    yield ""
-    for rival in rivals:
-        moved, killed = (median(Ours.name, event) / median(rival, event) for event in EVENTS)
-        stop_s = max(0, STOPPING_S + median(rival, KILL) - median(Ours.name, KILL))
+    def share(part: str, event: str) -> str:
+        return f"{statistics.median(one.parts.get(part, 0) for one in of(OURS, event)):.2f}"
+
+    systems = sorted({one.system for one in outages}, key=str.lower)
+    events = [event for event in EVENTS if any(one.event == event for one in outages)]
+    rows = [[system, *(cell(system, event) for event in events)] for system in systems]
+    yield from _table(["seconds without a commit: median (range)", *events], rows)
+    events = [event for event in events if of(OURS, event)]
+    rows = [
+        [rival, event, f"{median(OURS, event) / median(rival, event):.2f}"]
+        for rival, event in itertools.product(systems, events)
+        if rival not in FORMER and of(rival, event)
+    ]
+    yield from _table(["against", "event", f"share of its time that {OURS} takes"], rows)
+    for rival in (rival for rival, event, _share in rows if event == KILL):
+        stop_s = max(0, STOPPING_S + median(rival, KILL) - median(OURS, KILL))
         yield (
-            f"{rival}: {Ours.name} takes {moved:.2f} of its time for a switchover, and "
-            f"{killed:.2f} for a killed node. Patroni wins if EC2 needs more than {stop_s:.0f} s "
-            f"to stop an instance; here it needs {STOPPING_S} s."
+            f"{rival} recovers sooner if EC2 needs more than {stop_s:.0f} s to stop an instance; "
+            f"here it needs {STOPPING_S} s.\n"
         )
-    yield ""
-    yield f"| seconds of {Ours.name}: median | {' | '.join(EVENTS)} |"
-    yield "|---|---|---|"
-    for part in dict.fromkeys(name for one in outages for name in one.parts):
-        columns = ([one.parts.get(part, 0) for one in of(Ours.name, event)] for event in EVENTS)
-        yield f"| {part} | {' | '.join(f'{statistics.median(each):.2f}' for each in columns)} |"
+    parts = dict.fromkeys(name for one in outages for name in one.parts)
+    rows = [[part, *(share(part, event) for event in events)] for part in parts]
+    yield from _table([f"seconds of {OURS}: median", *events], rows)
+
+
+def report_costs(costs: list[Cost]) -> Iterator[str]:
+    """Yield the lines about the agents on the active node."""
+    found = {(one.system, one.state): one for one in costs}
+    rows = [
+        [
+            f"{now.system}, {now.state}",
+            f"{now.cpu_ms_per_s:.0f} ({former.cpu_ms_per_s:.0f})",
+            f"{now.cpu_ms_per_s / former.cpu_ms_per_s:.2f}",
+            f"{now.log_lines} ({former.log_lines})",
+        ]
+        for now in costs
+        if (former := found.get((FORMER.get(now.system, ""), now.state)))
+    ]
+    head = ["agents of the active node (0.4.0)", "ms of CPU per s", "share", "lines in the log"]
+    yield from _table(head, rows)
+
+
+def _write(comparison: Comparison, runs: int) -> None:
+    load = f"load average of the last 5 minutes {os.getloadavg()[1]:.1f} on {os.cpu_count()} CPUs"
+    last = ", ".join(filter(None, (comparison.version, f"{runs} runs", load)))
+    text = "\n".join([*report(comparison.outages), *report_costs(comparison.costs), last])
+    figures = {
+        "outages": [asdict(one) for one in comparison.outages],
+        "costs": [asdict(one) for one in comparison.costs],
+    }
+    (OUTPUT / "patroni.json").write_text(json.dumps(figures, indent=1) + "\n")
+    (OUTPUT / "patroni.md").write_text(text + "\n")
+    print(text)
 
 
 def main() -> None:
     """Run the comparison and write its report."""
     parser = argparse.ArgumentParser(prog="compare", description=__doc__.split("\n", 1)[0])
-    parser.add_argument("--runs", type=int, default=3, help="of each event (%(default)s)")
-    parser.add_argument("--lab", default="compare", help="the lab's name (%(default)s)")
+    parser.add_argument("--runs", type=positive, default=3, help="of each event (%(default)s)")
+    parser.add_argument("--parts", choices=PARTS, nargs="+", default=PARTS, help="default: all")
+    parser.add_argument("--lab", default="compare", help="begins the labs' names (%(default)s)")
     arguments = parser.parse_args()
-    if arguments.runs < 1:
-        parser.error("--runs must be at least 1")
     clean_up_on_sigterm()
     OUTPUT.mkdir(parents=True, exist_ok=True)
-    running = Lab.running(arguments.lab, scenario=scenario(), agents=AGENTS, with_cluster=False)
-    with running as lab, logs_kept_on_error(lab, OUTPUT):
-        strict = Patroni(lab, "strict")
-        version = strict.version()
-        outages = measure(lab, [Ours(lab), strict, Patroni(lab, "default")], arguments.runs)
-    load = f"load average of the last 5 minutes {os.getloadavg()[1]:.1f} on {os.cpu_count()} CPUs"
-    text = "\n".join([*report(outages), "", f"{version}, {arguments.runs} runs, {load}"])
-    figures = json.dumps([asdict(one) for one in outages], indent=1)
-    (OUTPUT / "patroni.json").write_text(figures + "\n")
-    (OUTPUT / "patroni.md").write_text(text + "\n")
-    print(text)
+    comparison = Comparison(list(arguments.parts), arguments.runs)
+    try:
+        comparison.run(arguments.lab)
+    finally:
+        _write(comparison, arguments.runs)
 
 
 if __name__ == "__main__":

@@ -1,7 +1,17 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The comparison with Patroni reports what was measured."""
 
-from tools.compare_patroni import BETWEEN, KILL, RECONNECTING, SWITCHOVER, Outage, report, split
+from tools.compare_patroni import (
+    BETWEEN,
+    KILL,
+    RECONNECTING,
+    SWITCHOVER,
+    Outage,
+    report,
+    report_costs,
+    split,
+)
+from tools.compare_rest import Cost
 from tools.failover.steps import AWS, OURS, SERVICE, Step
 
 
@@ -21,7 +31,22 @@ def test_report_has_medians_ratios_and_the_stop_time_from_which_patroni_wins() -
     outages = [Outage("ocf-aws", SWITCHOVER, each, {"demote": each / 2}) for each in (1, 2, 9)]
     outages += [Outage("ocf-aws", KILL, 12), Outage("P", SWITCHOVER, 4), Outage("P", KILL, 30)]
     text = "\n".join(report(outages))
-    assert "| ocf-aws | 2.0 (1.0 to 9.0) | 12.0 (12.0 to 12.0) |" in text
-    assert "0.50 of its time for a switchover, and 0.40 for a killed node" in text
+    assert "| ocf-aws | 2.00 (1.00 to 9.00) | 12.00 (12.00 to 12.00) |" in text
+    assert "| P | switchover | 0.50 |\n| P | node killed | 0.40 |" in text
     assert "more than 20 s" in text
     assert "| demote | 1.00 | 0.00 |" in text
+
+
+def test_report_of_some_parts_has_only_what_was_measured() -> None:
+    outages = [Outage("ocf-aws, two nodes", SWITCHOVER, 1), Outage("P", KILL, 30)]
+    rows = [line for line in report(outages) if line][2:]
+    assert rows == [
+        "| ocf-aws, two nodes | 1.00 (1.00 to 1.00) |  |",
+        "| P |  | 30.00 (30.00 to 30.00) |",
+    ]
+
+
+def test_costs_are_compared_with_those_of_the_same_cluster_and_state() -> None:
+    costs = [Cost("ocf-aws", "idle", 10, 0), Cost("ocf-aws 0.4.0, two nodes", "idle", 200, 9)]
+    costs += [Cost("ocf-aws 0.4.0", "busy", 80, 7), Cost("ocf-aws 0.4.0", "idle", 50, 3)]
+    assert list(report_costs(costs))[2:] == ["| ocf-aws, idle | 10 (50) | 0.20 | 0 (3) |", ""]
