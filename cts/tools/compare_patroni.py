@@ -38,7 +38,7 @@ from tools.compare_rest import Cost
 from tools.failover import steps
 
 OUTPUT = BUILD / "compare"
-PARTS = ("rest", "kills", "two-nodes", "switchovers", "pgbench", "large")
+PARTS = ("rest", "kills", "switchovers", "two-nodes", "pgbench", "large")
 EVENTS = SWITCHOVER, KILL, BUSY, LARGE = (
     "switchover",
     "node killed",
@@ -99,12 +99,13 @@ def _create(system: System) -> None:
 class Comparison:
     """The clusters that some parts need, and what has been measured."""
 
-    def __init__(self, parts: list[str], runs: int):
+    def __init__(self, parts: list[str], runs: int, further_runs: int):
         self.outages: list[Outage] = []
         self.costs: list[Cost] = []
         self.version = ""
         self._parts = parts
         self._runs = runs
+        self._further_runs = further_runs
         self._ours: dict[str, Ours] = {}
         self._rivals: list[Patroni] = []
         self._writers: dict[str, Writer] = {}
@@ -193,19 +194,19 @@ class Comparison:
         self._count_rows(system)
 
     def _measure_switchovers(self) -> None:
-        if self._wants("two-nodes"):
-            self._switch_over([self._ours[PAIR]])
-        self._end(PAIR)
         if self._wants("switchovers"):
-            self._switch_over([self._ours[OURS], *self._rivals])
+            self._switch_over([self._ours[OURS], *self._rivals], self._runs)
         for rival in self._rivals:
             self._end(rival.name)
             rival.power_off()
+        if self._wants("two-nodes"):
+            self._switch_over([self._ours[PAIR]], self._further_runs)
+        self._end(PAIR)
         if self._wants("pgbench", "large"):
             self._switch_over_under_pgbench(self._ours[OURS])
 
-    def _switch_over(self, systems: list[System]) -> None:
-        for system in systems * self._runs:
+    def _switch_over(self, systems: list[System], runs: int) -> None:
+        for system in systems * runs:
             self._start_client(system)
             self._observe(system, _wait_healthy(system), SWITCHOVER)
         for system in systems:
@@ -215,7 +216,7 @@ class Comparison:
         self._start_client(ours)
         ours.prepare_pgbench(_wait_healthy(ours))
         for part, event in (("pgbench", BUSY), ("large", LARGE)):
-            for _ in range(self._runs if self._wants(part) else 0):
+            for _ in range(self._further_runs if self._wants(part) else 0):
                 if event == LARGE:
                     large_database.fill(ours.lab, _wait_healthy(ours))
                 active = _wait_healthy(ours)
@@ -267,7 +268,8 @@ def report(outages: list[Outage]) -> Iterator[str]:
         seconds = [one.seconds for one in of(system, event)]
         if not seconds:
             return ""
-        return f"{median(system, event):.2f} ({min(seconds):.2f} to {max(seconds):.2f})"
+        spread = f"{min(seconds):.2f} to {max(seconds):.2f}"
+        return f"{median(system, event):.2f} ({spread}; {len(seconds)})"
 
     def share(part: str, event: str) -> str:
         return f"{statistics.median(one.parts.get(part, 0) for one in of(OURS, event)):.2f}"
@@ -275,7 +277,7 @@ def report(outages: list[Outage]) -> Iterator[str]:
     systems = sorted({one.system for one in outages}, key=str.lower)
     events = [event for event in EVENTS if any(one.event == event for one in outages)]
     rows = [[system, *(cell(system, event) for event in events)] for system in systems]
-    yield from _table(["seconds without a commit: median (range)", *events], rows)
+    yield from _table(["seconds without a commit: median (range; runs)", *events], rows)
     events = [event for event in events if of(OURS, event)]
     rows = [
         [rival, event, f"{median(OURS, event) / median(rival, event):.2f}"]
@@ -311,9 +313,9 @@ def report_costs(costs: list[Cost]) -> Iterator[str]:
     yield from _table(head, rows)
 
 
-def _write(comparison: Comparison, runs: int) -> None:
+def _write(comparison: Comparison) -> None:
     load = f"load average of the last 5 minutes {os.getloadavg()[1]:.1f} on {os.cpu_count()} CPUs"
-    last = ", ".join(filter(None, (comparison.version, f"{runs} runs", load)))
+    last = ", ".join(filter(None, (comparison.version, load)))
     text = "\n".join([*report(comparison.outages), *report_costs(comparison.costs), last])
     figures = {
         "outages": [asdict(one) for one in comparison.outages],
@@ -328,16 +330,19 @@ def main() -> None:
     """Run the comparison and write its report."""
     parser = argparse.ArgumentParser(prog="compare", description=__doc__.split("\n", 1)[0])
     parser.add_argument("--runs", type=positive, default=3, help="of each event (%(default)s)")
+    parser.add_argument("--further-runs", type=positive, help="of the last three parts (--runs)")
     parser.add_argument("--parts", choices=PARTS, nargs="+", default=PARTS, help="default: all")
     parser.add_argument("--lab", default="compare", help="begins the labs' names (%(default)s)")
     arguments = parser.parse_args()
     clean_up_on_sigterm()
     OUTPUT.mkdir(parents=True, exist_ok=True)
-    comparison = Comparison(list(arguments.parts), arguments.runs)
+    comparison = Comparison(
+        list(arguments.parts), arguments.runs, arguments.further_runs or arguments.runs
+    )
     try:
         comparison.run(arguments.lab)
     finally:
-        _write(comparison, arguments.runs)
+        _write(comparison)
 
 
 if __name__ == "__main__":

@@ -31,7 +31,7 @@ def test_report_has_medians_ratios_and_the_stop_time_from_which_patroni_wins() -
     outages = [Outage("ocf-aws", SWITCHOVER, each, {"demote": each / 2}) for each in (1, 2, 9)]
     outages += [Outage("ocf-aws", KILL, 12), Outage("P", SWITCHOVER, 4), Outage("P", KILL, 30)]
     text = "\n".join(report(outages))
-    assert "| ocf-aws | 2.00 (1.00 to 9.00) | 12.00 (12.00 to 12.00) |" in text
+    assert "| ocf-aws | 2.00 (1.00 to 9.00; 3) | 12.00 (12.00 to 12.00; 1) |" in text
     assert "| P | switchover | 0.50 |\n| P | node killed | 0.40 |" in text
     assert "more than 20 s" in text
     assert "| demote | 1.00 | 0.00 |" in text
@@ -41,8 +41,8 @@ def test_report_of_some_parts_has_only_what_was_measured() -> None:
     outages = [Outage("ocf-aws, two nodes", SWITCHOVER, 1), Outage("P", KILL, 30)]
     rows = [line for line in report(outages) if line][2:]
     assert rows == [
-        "| ocf-aws, two nodes | 1.00 (1.00 to 1.00) |  |",
-        "| P |  | 30.00 (30.00 to 30.00) |",
+        "| ocf-aws, two nodes | 1.00 (1.00 to 1.00; 1) |  |",
+        "| P |  | 30.00 (30.00 to 30.00; 1) |",
     ]
 
 

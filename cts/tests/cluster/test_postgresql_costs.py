@@ -1,0 +1,72 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""What a database on three nodes is spared: needless work in a monitor, and in a planned move."""
+
+import time
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from harness.lab_names import lab_name
+from harness.replicated_postgresql import (
+    SETTLE_S,
+    Writer,
+    sql,
+    stalled,
+    wait_healthy,
+    written_cluster,
+)
+from harness.verbs import Verbs
+from lab import history
+from lab.handle import Lab
+from lab.state import until
+
+pytestmark = pytest.mark.long
+
+Cluster = tuple[Lab, Writer]
+
+
+@pytest.fixture(scope="module")
+def cluster(agents: Path, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cluster]:
+    record = tmp_path_factory.mktemp("costs") / "client.jsonl"
+    with written_cluster(lab_name("pgcosts"), 3, record, agents=agents) as made:
+        yield made
+
+
+def monitor_writes_memory(lab: Lab, active: str) -> bool:
+    """Wait for one whole monitor of the active database, which records what the client has written."""
+
+    def confirmed() -> str:
+        return lab.exec(active, "cat", "/srv/postgresql-node/confirmed", check=False).stdout
+
+    began = time.monotonic()
+    for _ in range(2):
+        before = confirmed()
+        until(lambda before=before: confirmed() != before, SETTLE_S, "a monitor", 1)
+    return any(t > began for t, _node in history.messages(lab, "Setting db-memory"))
+
+
+def test_monitor_under_writes_is_silent_until_a_standby_lags(cluster: Cluster) -> None:
+    lab, _writer = cluster
+    active = wait_healthy(lab)
+    until(lambda: not monitor_writes_memory(lab, active), SETTLE_S, "a silent monitor")
+    with stalled(lab, next(node for node in lab.topology.nodes if node != active)):
+        assert monitor_writes_memory(lab, active)
+
+
+@pytest.mark.parametrize("place", ["active node", "standby"])
+def test_switchover_writes_checkpoints_first(cluster: Cluster, place: str) -> None:
+    lab, writer = cluster
+    active = wait_healthy(lab)
+    target = next(node for node in lab.topology.nodes if node != active)
+
+    def checkpoints() -> int:
+        logs = lab.exec(active, "sh", "-c", "cat /var/log/postgresql/*").stdout
+        return logs.count("checkpoint starting: immediate force wait")
+
+    sql(lab, active, "SELECT pg_logical_emit_message(true, '', repeat('x', 3000000))")
+    before = checkpoints()
+    where = active if place == "active node" else target
+    said = Verbs(lab).verb(where, "switchover", "db", "--to", target)
+    assert f"writing a checkpoint on {active}\nmoving" in said
+    assert checkpoints() >= before + 2
+    assert writer.losses(wait_healthy(lab)) == []
