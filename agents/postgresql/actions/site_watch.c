@@ -4,12 +4,16 @@
 #include "actions/site_copy.h"
 #include "actions/site_takeover.h"
 
+#include <sys/param.h>
+
 /* --- a ticket alone promotes nothing --- */
 
 static int
 step_down(struct site *s, const struct survey *v)
 {
-    const struct supersession why = {v->state.digest, highest_epoch(s, v, PEER_REMOTE)};
+    /* A silent region names no epoch, but its grant is later than this one. */
+    const struct supersession why = {v->state.digest,
+                                     MAX(highest_epoch(s, v, PEER_REMOTE), v->ticket.epoch + 1)};
     struct cluster_state cluster = {};
 
     /* The ticket tells both nodes. */
