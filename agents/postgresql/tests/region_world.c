@@ -1,157 +1,175 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
+/* What the model of two regions assumes about PostgreSQL and the machines. */
 #include "region_world.h"
 
-struct region_world
-world_begin(uint8_t n_nodes, struct world_budget budget)
+const char *const globe_names[] = {"0", "1", "2", "3"};
+
+uint8_t
+globe_marks(const struct globe *w, int n)
 {
-    return (struct region_world){
-        .commits = 1U << 1,
-        .owed = 1U << 1,
-        .records = {{.timeline = 1},
-                    {.timeline = 2, .lsn = 1, .grant = 1, .promotion = 1, .certain = 1}},
-        .nodes = {{NODE_PRIMARY, 1, 1, 0},
-                  {NODE_PASSIVE, 1, 1, 1},
-                  {NODE_STANDBY, 1, 1, 0},
-                  {NODE_PASSIVE, 1, 1, 1}},
-        .grants = {[1] = {.base_timeline = 1}},
-        .regions = {{.ticket = 1, .lineage = 1}},
-        .n_nodes = n_nodes,
-        .n_records = 1,
-        .n_grants = 1,
-        .serving = 1,
-        .routes = 1,
-        .has_records = true,
-        .left = budget};
+    return history_marks(w->nodes[n].disk.history);
 }
 
-uint16_t
-world_records(const struct region_world *w, int node)
+uint8_t
+globe_all_marks(const struct globe *w)
 {
-    uint16_t bits = 0;
+    uint8_t marks = 0;
 
-    for (uint8_t r = w->nodes[node].record; r != 0; r = w->records[r].parent) {
-        bits |= 1U << r;
+    for (int n = 0; n < w->n_nodes; n++) {
+        marks |= globe_marks(w, n);
     }
-    return bits;
+    return marks;
 }
 
-bool
-world_answers(const struct region_world *w, int asker, int node)
+uint8_t
+globe_time(const struct globe *w, int n)
 {
-    uint8_t role = w->nodes[node].role;
+    uint8_t time = 0;
 
-    /* A member that its own cluster cannot reach is fenced, which is a power loss. */
-    if (asker % 2 == node % 2 && (role == NODE_STANDBY || role == NODE_PRIMARY)) {
-        return true;
+    for (uint8_t marks = globe_marks(w, n) & w->commits; marks != 0; marks >>= 1) {
+        time++;
     }
-    return role != NODE_STOPPED && role != NODE_NEW && (w->now.silent & (1U << node)) == 0;
+    return time;
 }
 
 int
-world_primary(const struct region_world *w, int region)
+globe_primary(const struct globe *w, int region)
 {
     for (int n = region; n < w->n_nodes; n += 2) {
-        if (w->nodes[n].role == NODE_PRIMARY) {
+        if (w->nodes[n].run.is_promoted && w->nodes[n].run.server == SERVER_PRIMARY) {
             return n;
         }
     }
     return -1;
 }
 
-static struct position
-position_of(const struct region_world *w, uint8_t record)
+int
+globe_copies(const struct globe *w, int n)
 {
-    return (struct position){.timeline = w->records[record].timeline,
-                             .lsn = w->records[record].lsn};
-}
+    int count = 0;
 
-/* The first record of a timeline also serves as the epoch of its promotion. */
-static struct position
-with_ancestry(const struct region_world *w, uint8_t record, bool has_epochs,
-              struct position origins[WORLD_RECORDS])
-{
-    const struct world_record *r = &w->records[record];
-    struct position p = position_of(w, record);
-
-    if (record != 0) {
-        origins[r->promotion] =
-            with_ancestry(w, w->records[r->promotion].parent, has_epochs, origins);
-        p.origin = &origins[r->promotion];
-        p.epoch = has_epochs && !r->is_by_hand ? r->promotion : 0;
+    EACH_REMOTE(k, w, n)
+    {
+        count += w->nodes[k].run.is_connected && w->nodes[k].disk.source == n + 1;
     }
-    return p;
-}
-
-/* Each node has the record of the last promotion by a cluster that its data has gone through. */
-static struct promotion
-record_of(const struct region_world *w, int node, struct position origins[WORLD_RECORDS])
-{
-    const struct world_node *n = &w->nodes[node];
-    struct position own_origins[WORLD_RECORDS];
-    struct promotion held = {.state = RECORD_VALID, .node = "other"};
-    const struct record_facts f = {
-        .self = "self", .end = with_ancestry(w, n->record, false, own_origins), .own = &held};
-    uint8_t r = n->record;
-
-    while (w->records[r].is_by_hand) {
-        r = w->records[r].parent;
-    }
-    held.epoch = w->records[r].promotion;
-    held.base = with_ancestry(w, w->records[held.epoch].parent, true, origins);
-    held = review_record(&f);
-    if (is_stray(&held) && w->grants[n->lineage].base == n->record) {
-        held = record_promotion(&f, WORLD_RECORDS);
-        held.base.origin = nullptr;
-    }
-    return held;
+    return count;
 }
 
 void
-world_ask(const struct region_world *w, int asker, int node, struct world_database *ret)
+globe_write(struct globe *w, int n, struct wal_record r)
 {
-    static const enum database_role roles[] = {[NODE_STOPPED] = DATABASE_PASSIVE,
-                                               [NODE_PASSIVE] = DATABASE_PASSIVE,
-                                               [NODE_STANDBY] = DATABASE_STANDBY,
-                                               [NODE_PRIMARY] = DATABASE_PRIMARY};
-    const struct world_node *n = &w->nodes[node];
-    struct grant *first = ret->grants + WORLD_GRANTS;
-    uint8_t heartbeat = n->record;
+    r.writer = (uint16_t)(w->clock << 8 | n);
+    w->nodes[n].disk.history = history_append(w->nodes[n].disk.history, r);
+}
 
-    if (asker != node && !world_answers(w, asker, node)) {
-        ret->d = (struct database){.role = DATABASE_SILENT};
+void
+globe_begin_timeline(struct globe *w, int n, uint8_t mark)
+{
+    globe_write(w, n, (struct wal_record){.begins_timeline = true, .mark = mark});
+    w->nodes[n].disk.has_written = true;
+    w->nodes[n].run.server = SERVER_PRIMARY;
+    w->nodes[n].run.is_connected = false;
+}
+
+static struct record_facts
+record_facts_of(const struct globe *w, int n)
+{
+    const struct globe_disk *d = &w->nodes[n].disk;
+
+    return (struct record_facts){.self = globe_names[n],
+                                 .end = history_end(d->history),
+                                 .has_written = d->has_written,
+                                 .own = record_numbered(d->record)};
+}
+
+void
+globe_review(struct globe *w, int n)
+{
+    const struct record_facts f = record_facts_of(w, n);
+    const struct promotion reviewed = review_record(&f);
+
+    w->nodes[n].disk.record = record_number(&reviewed);
+}
+
+void
+globe_record_promotion(struct globe *w, int n)
+{
+    const struct record_facts f = record_facts_of(w, n);
+    const struct promotion next = record_promotion(&f, ++w->clock);
+
+    w->nodes[n].disk.record = record_number(&next);
+}
+
+void
+globe_choose(struct globe *w, int n)
+{
+    struct globe_node *node = &w->nodes[n];
+
+    globe_review(w, n);
+    if (is_stray(record_numbered(node->disk.record))) {
+        globe_record_promotion(w, n);
+    }
+    w->nodes[SIBLING(n)].run.is_sure = false;
+    node->run.is_sure = true;
+    node->disk.is_replicated = node->disk.is_restored = false;
+}
+
+/* A source is assumed not to change its history between a comparison and the next watch. */
+void
+globe_connect(struct course *c, int n)
+{
+    struct globe *w = c->w;
+    struct globe_node *node = &w->nodes[n];
+    const int source = node->disk.source - 1;
+
+    if (node->run.server != SERVER_STANDBY || node->run.admission == ADMISSION_NONE || source < 0 ||
+        globe_primary(w, source % 2) != source || (w->is_cut && source != SIBLING(n))) {
         return;
     }
-    for (uint8_t g = n->lineage; g != 0; g = w->grants[g].parent) {
-        *--first = (struct grant){
-            {.timeline = w->grants[g].base_timeline, .lsn = w->grants[g].base_lsn}, g, ""};
-    }
-    while ((w->commits & (1U << heartbeat)) == 0) {
-        heartbeat = w->records[heartbeat].parent;
-    }
-    ret->d = (struct database){.role = roles[n->role],
-                               .system = 1,
-                               .written_s = heartbeat,
-                               .end = position_of(w, n->record),
-                               .grants = first,
-                               .n_grants = (size_t)(ret->grants + WORLD_GRANTS - first),
-                               .heartbeat_epoch = w->records[heartbeat].grant};
-    if (w->has_records) {
-        ret->d.record = record_of(w, node, ret->origins);
+    node->run.is_connected = history_includes(w->nodes[source].disk.history, node->disk.history);
+    forbid(c, !node->run.is_connected && node->run.admission == ADMISSION_STALE, GLOBE_MIXED);
+}
+
+void
+globe_stop_server(struct globe *w, int n)
+{
+    w->nodes[n].run.server = SERVER_DOWN;
+    w->nodes[n].run.recalled = 0;
+    for (int k = 0; k < w->n_nodes; k++) {
+        w->nodes[k].run.is_connected &= k != n && w->nodes[k].disk.source != n + 1;
     }
 }
 
-struct position
-world_shared_end(const struct region_world *w, int node, int source)
+void
+globe_switch_off(struct globe *w, int n)
 {
-    const struct world_record *own = &w->records[w->nodes[node].record];
-    struct position origins[2][WORLD_RECORDS];
-    const struct position end =
-        shared_end(with_ancestry(w, w->nodes[source].record, false, origins[0]),
-                   with_ancestry(w, w->nodes[node].record, false, origins[1]));
-
-    /* The first record of a stray timeline has another time; see begins_alike() of rejoin.sh. */
-    if (own->is_by_hand && (world_records(w, source) & (1U << own->promotion)) == 0) {
-        return (struct position){};
+    globe_stop_server(w, n);
+    w->nodes[n].run = (struct globe_memory){};
+    w->has_lost_power = true;
+    if (SIBLING(n) < w->n_nodes && !w->nodes[SIBLING(n)].run.is_on) {
+        *TICKET(w, n) = (struct globe_ticket){};
     }
-    return (struct position){.timeline = end.timeline, .lsn = end.lsn};
+}
+
+void
+globe_coarsen(struct globe *w)
+{
+    for (int n = 0; n < w->n_nodes && globe_is_coarse(w); n++) {
+        struct globe_node *node = &w->nodes[n];
+
+        node->run.admission = ADMISSION_NONE;
+        node->disk.source = node->run.is_connected ? node->disk.source : 0;
+        node->disk.superseded = TICKET(w, n)->superseded = (struct globe_supersession){};
+    }
+}
+
+void
+globe_copy(struct globe_disk *to, const struct globe_disk *from)
+{
+    to->history = from->history;
+    to->record = from->record;
+    to->lineage = from->lineage;
+    to->source = 0;
+    to->is_new_copy = true;
+    to->is_rewinding = to->has_written = to->ran_as_copy = to->is_restored = false;
 }
