@@ -58,6 +58,13 @@ prepare(struct ocf_ctx *ctx, struct world *w, struct node *n)
                       w->server.user);
         return err_advise(n->e, "check that its volume is mounted");
     }
+    struct err why = {};
+
+    /* A volume may have been restored from before the socket was moved. */
+    if (n->n > 0 && postmaster_find(&w->server).state == POSTMASTER_ABSENT &&
+        socket_complete_move(&w->replica, &why) < 0) {
+        log_warning("the socket is not in /tmp: %s", why.text);
+    }
     return 0;
 }
 
