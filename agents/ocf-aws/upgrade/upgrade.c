@@ -217,12 +217,15 @@ take_early_steps(struct operation *op, const char *agreed)
         if (conversions[x->kind].is_early && is_own(op, x) &&
             strstr(agreed, describe(op, x)) != nullptr) {
             const char *obstacle = find_obstacle(op);
+            const bool had_changed = op->has_changed;
 
             if (obstacle != nullptr) {
                 return operation_give_up(op, obstacle);
             }
             STEP(operation_begin(op, TEXT(op, "converting the files of this node",
                                           "このノードのファイルを変換しています")));
+            /* The step may still refuse, and says when it begins its changes. */
+            op->has_changed = had_changed;
             STEP(conversions[x->kind].apply(op, x));
         }
     }

@@ -14,6 +14,8 @@
 
 /* PAF has found its programs here. */
 #define WRAPPERS "/srv/postgresql-bin"
+/* A link in this directory has let a copy of the other region make its next connection. */
+#define ADMISSION "/run/postgresql-node"
 /* The scripts of 0.2.0 are kept here, because operators may have changed more than the settings. */
 #define SAVED_SCRIPTS "/etc/ocf-aws/former-copies"
 
@@ -159,7 +161,7 @@ convert_root_files(struct host *h)
         root_remove(h, FORMER_DROP_IN);
         RUN(h, "systemctl", "daemon-reload");
     }
-    RUN(h, "rm", "-rf", "--one-file-system", WRAPPERS);
+    RUN(h, "rm", "-rf", "--one-file-system", WRAPPERS, ADMISSION);
     for (size_t i = 0; i < ARRAY_LEN(hooks); i++) {
         save_script(h, hooks[i]);
         root_remove(h, hooks[i]);

@@ -81,6 +81,15 @@ read_history(struct site *s, struct site_state *ret)
     return ret->digest != 0 ? 0 : err_set(s->e, ERR_SYSTEM, "cannot compute a digest");
 }
 
+static bool
+is_receiving(const struct server *s)
+{
+    OCF_PROCESSES struct processes all = {};
+
+    return processes_find(s, &all, &(struct err){}) == 0 &&
+           processes_first(&all, PROCESS_RECEIVER) != nullptr;
+}
+
 static int
 read_server(struct site *s, struct site_state *ret)
 {
@@ -92,8 +101,9 @@ read_server(struct site *s, struct site_state *ret)
     ret->source = peer_at(s, start.source);
     if (postmaster_find(&w->server).state == POSTMASTER_ABSENT) {
         ret->role = SERVER_DOWN;
-    } else if (start.has_other_password) {
-        ret->role = SERVER_ORPHANED; /* it is restarted */
+    } else if (start.has_other_password && !is_receiving(&w->server)) {
+        /* An earlier version has started it, so it is restarted for its next connection. */
+        ret->role = SERVER_ORPHANED;
     } else {
         ret->role = data_is_for_standby(&w->server) ? SERVER_STANDBY : SERVER_PRIMARY;
     }
