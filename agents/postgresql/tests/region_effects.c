@@ -556,12 +556,28 @@ store_origin(struct site *s, size_t source)
     return 0;
 }
 
+/* The operator has long gone when a monitor concludes a takeover. */
+static void
+judge_conclusion(struct visit *v)
+{
+    EACH_REMOTE(k, v->w, v->n)
+    {
+        forbid(v->c,
+               !v->has_granted && !v->is_disturbed && v->w->nodes[k].run.has_instance &&
+                   visit_reaches(v, k),
+               GLOBE_ACTS_LATER);
+    }
+}
+
 static int
 store_lineage(struct site *s, const struct database *of)
 {
     const struct globe *w = visit_of(s)->w;
 
     STEP(s);
+    if (of == nullptr) {
+        judge_conclusion(visit_of(s));
+    }
     disk(s)->lineage = of == nullptr ? run(s)->intent : FOUNDED;
     for (uint8_t i = FOUNDED + 1; of != nullptr && of->n_grants > 0 && i <= w->n_grants; i++) {
         if (w->grants[i].epoch == of->grants[of->n_grants - 1].epoch) {
@@ -649,6 +665,7 @@ grant(struct site *s, uint64_t, uint64_t digest)
         w->nodes[k].run.is_overridden |= g->is_blind && w->nodes[k].run.has_intent;
     }
     TICKET(w, v->n)->grant = (uint8_t)digest;
+    v->has_granted = true;
     w->granted = (uint8_t)MAX(w->granted, digest);
     return visit_step(s, "the answer to the grant", true);
 }

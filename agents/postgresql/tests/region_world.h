@@ -160,7 +160,7 @@ struct visit {
     bool is_unmanaged;
     bool is_hindered; /* a change of the ticket would take effect only later */
     bool saw_active, saw_silence, saw_cover;
-    bool has_admitted, has_saved_wal, has_consent, has_revoked;
+    bool has_admitted, has_saved_wal, has_consent, has_granted, has_revoked;
     struct grant lineages[PEERS_MAX + 1][GLOBE_GRANTS];
 };
 
@@ -202,6 +202,7 @@ forbid(struct course *c, bool is_so, enum globe_property p)
 
 /* --- what PostgreSQL and the machines do; see region_world.c --- */
 
+/* NOLINTNEXTLINE(bugprone-macro-parentheses): k is declared */
 #define EACH_REMOTE(k, w, n) for (int k = 1 - (n) % 2; k < (w)->n_nodes; k += 2)
 #define TICKET(w, n)         (&(w)->tickets[(n) % 2])
 #define SIBLING(n)           ((n) ^ 2)

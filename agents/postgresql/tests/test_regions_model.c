@@ -8,10 +8,9 @@ enum scene {
     FAULT,
     GRANTS,
     DBA,
-    ALL_COMMIT,
     ALL_FAULT,
     ALL_DBA,
-    ALL_DBA_COMMIT,
+    ALL_DBA_CUT,
     SET_UP,
     RESTORE,
     RECALL,
@@ -43,14 +42,11 @@ static const struct {
     [DBA] = {"one node each, a DBA",
              2,
              {.grants = 2, .commits = 1, .by_hand = 1, .disorders = NO_LIMIT}},
-    [ALL_COMMIT] = {"two nodes each, a commit",
-                    4,
-                    {.grants = 1, .commits = 1, .disorders = NO_LIMIT}},
     [ALL_FAULT] = {"two nodes each, a fault", 4, {.grants = 1, .faults = 1, .disorders = NO_LIMIT}},
-    [ALL_DBA] = {"two nodes each, a DBA", 4, {.grants = 1, .by_hand = 1, .disorders = NO_LIMIT}},
-    [ALL_DBA_COMMIT] = {"two nodes each, a DBA and a commit",
-                        4,
-                        {.grants = 1, .commits = 1, .by_hand = 1, .disorders = 1}},
+    [ALL_DBA] = {"two nodes each, a DBA",
+                 4,
+                 {.grants = 1, .commits = 1, .by_hand = 1, .disorders = NO_LIMIT}},
+    [ALL_DBA_CUT] = {"two nodes each, a DBA and a cut", 4, {.grants = 1, .by_hand = 1, .cuts = 1}},
     [SET_UP] = {"set-up", 2, {.grants = 1, .commits = 1, .faults = 1, .disorders = 3}},
     [RESTORE] = {"one node each, a fault and a cut",
                  2,
@@ -277,6 +273,8 @@ static const struct breakage {
 } breakages[] = {
     {"an active region is not respected", FAULT, GLOBE_OVERRIDDEN,
      .with = {.describe = describe_falsely}, .lie = LIE_PASSIVE},
+    {"a monitor concludes against an active region", MISHAP, GLOBE_ACTS_LATER,
+     .with = {.describe = describe_falsely}, .lie = LIE_PASSIVE},
     {"silence needs no --force", FAULT, GLOBE_TWO_PRIMARIES, .with = {.describe = describe_falsely},
      .lie = LIE_SILENCE},
     {"positions are not compared", FAULT, GLOBE_LOST_COMMIT, .with = {.describe = describe_falsely},
@@ -323,8 +321,9 @@ static const struct breakage {
 static struct site_effects
 effects_of(const struct breakage *b)
 {
-    void (*all[sizeof(globe_effects) / sizeof(void (*)(void))])(void);
-    typeof(all) broken;
+    typedef void (*effect)(void);
+    effect all[sizeof(globe_effects) / sizeof(effect)];
+    effect broken[ARRAY_LEN(all)];
     struct site_effects merged;
 
     memcpy((void *)all, &globe_effects, sizeof(all));
