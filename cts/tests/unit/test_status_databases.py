@@ -260,12 +260,12 @@ def test_rules_that_only_the_standby_has_edited_since_its_reload(cluster: Cluste
 def test_standby_whose_database_has_crashed_keeps_its_score(cluster: Cluster) -> None:
     state = cluster.root.find(f".//node_state[@uname='{STANDBY}']")
     history = state.find(".//lrm_resource[@id='db']")
-    monitor = history.find("*[@id='db_monitor_6000']").attrib
+    monitor = history.find("*[@id='db_monitor_4000']").attrib
     failed = {"id": "db_last_failure_0", "rc-code": "7", "last-rc-change": str(cluster.now)}
     failed["transition-magic"] = f"0:7;{monitor['transition-key']}"
     ET.SubElement(history, "lrm_rsc_op", monitor | failed)
     pairs = state.find("transient_attributes/instance_attributes")
-    ET.SubElement(pairs, "nvpair", id="count", name="fail-count-db#monitor_6000", value="1")
+    ET.SubElement(pairs, "nvpair", id="count", name="fail-count-db#monitor_4000", value="1")
     assert cluster.verdict() == ({"action-failed"}, "no")
 
 

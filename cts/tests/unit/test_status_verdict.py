@@ -422,7 +422,7 @@ def test_failed_start_of_the_former_primary_is_no_outage(pending: str | None) ->
     """The old monitor in its history makes Pacemaker show that instance as promoted, too."""
     root = snapshot("postgresql-2")
     history = root.find("*/status/node_state[@uname='n2']//lrm_resource[@id='db']")
-    history.remove(history.find("*[@interval='6000']"))
+    history.remove(history.find("*[@interval='4000']"))
     last = history.find("*[@id='db_last_0']")
     key = last.get("transition-key")
     last.attrib |= {"rc-code": "1", "transition-magic": f"0:1;{key}"}
