@@ -47,8 +47,7 @@
   <recall name="port" from="{prefix}postgres" param="pgport" if="service=postgresql data=disk"/>
   <recall name="port" from="{prefix}samba" param="check_port" if="service=samba"/>
   <recall name="programs" from="{prefix}postgres" param="bindir" if="data=disk"/>
-  <recall name="programs" from="db" param="pgctl" suffix="/pg_ctl" if="data=replication node_count=2"/>
-  <recall name="programs" from="db" param="bindir" if="data=replication node_count=3"/>
+  <recall name="programs" from="db" param="bindir" if="data=replication"/>
   <recall name="clients" from="{prefix}export" param="clientspec" if="service=nfs"/>
   <recall name="sid" from="{prefix}topology" param="SID"/>
   <recall name="instance_number" from="{prefix}topology" param="InstanceNumber"/>

@@ -141,7 +141,7 @@ def web(empty):
 @pytest.mark.parametrize("commit", [None, release.FOURTH])
 @pytest.mark.parametrize("options", SERVICES, ids=range(len(SERVICES)))
 def test_service_is_understood_changed_and_removed(empty, options, commit):
-    if commit and "postgresql" in options and "--disk" in options:
+    if commit and "postgresql" in options:
         pytest.skip("`ocf-aws upgrade` must convert it first")
     empty.install(options, release.build(commit) / "build/bin/ocf-aws" if commit else PROGRAM)
     before = empty.values("resources//*") + empty.values("constraints/*")
@@ -192,12 +192,13 @@ def test_ready_command_is_set_recalled_and_cleared(web: Cluster) -> None:
 NAMED = "resources/*/meta_attributes/nvpair[@name='aws-service-name']"
 
 
-@pytest.mark.parametrize(("commit", "names"), [(None, ["web"]), (release.FOURTH, [])])
-def test_installed_service_keeps_its_name(
-    empty: Cluster, commit: str | None, names: list[str]
-) -> None:
+@pytest.mark.parametrize("names", [["web"], []])
+def test_installed_service_keeps_its_name(empty: Cluster, names: list[str]) -> None:
+    """A database that was converted from 0.3.0 has no name of its own."""
     options = f"{DB} --data replication"
-    empty.install(options, release.build(commit) / "build/bin/ocf-aws" if commit else PROGRAM)
+    empty.install(options)
+    if not names:
+        empty.run("cibadmin", "--delete-all", "--force", "--xpath", f"//{NAMED}")
     assert empty.apply(options) == []
     assert empty.apply("--name web --probe-port 3998") != []
     assert empty.values(NAMED, "value") == names
@@ -362,10 +363,12 @@ def test_data_is_neither_moved_nor_replaced_and_its_place_outlives_the_service(e
 
 @pytest.mark.long
 @pytest.mark.parametrize("commit", [release.FOURTH, release.FIFTH])
-def test_database_with_the_former_agent_needs_an_upgrade(empty, commit):
-    empty.install(f"{DB} {DISK}", release.build(commit) / "build/bin/ocf-aws")
-    for options in (f"{DB} {DISK}", f"--name web {NET} --probe-port 3998"):
-        assert "first run ocf-aws upgrade" in empty.refusal(options)
+@pytest.mark.parametrize("data", [DISK, "--data replication"])
+def test_database_with_the_former_agent_needs_an_upgrade(empty, commit, data):
+    """The cluster has no record of the options, and its resources do not name the volumes."""
+    empty.install(f"{DB} {data}", release.build(commit) / "build/bin/ocf-aws")
+    for options in (f"{DB} {data}", f"--name web {NET} {data} --probe-port 3998"):
+        assert re.search("first run:? ocf-aws upgrade", empty.refusal(options))
 
 
 def test_programs_of_a_converted_database_change_and_its_socket_stays(empty):
