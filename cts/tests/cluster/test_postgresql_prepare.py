@@ -219,6 +219,8 @@ def test_prepare_goes_on_after_failures_and_replaces_a_node(agents: Path, tmp_pa
             lab.stop_cluster("n1")
             shell(lab, "n1", "rm -r /srv/postgresql* /var/lib/pacemaker/cib/*")
             succeeds(lab, "n1", "prepare")
+            # A restored volume may be older than the link in /tmp.
+            shell(lab, "n1", "sed -i /^unix_socket_directories/d /srv/postgresql-node/node.conf")
             lab.start_cluster("n1")
             assert wait_healthy(lab) == "n2"
             assert sql(lab, "n2", "SELECT count(*) FROM pg_replication_slots") == "0\n"

@@ -11,6 +11,7 @@ import pytest
 from harness import setup
 from harness.clusters import logged_lab
 from harness.lab_names import lab_name
+from harness.replicated_postgresql import wait_healthy
 from harness.setup import draw, formed
 from lab.state import until
 from lab.topology import SCENARIOS, VIP
@@ -57,7 +58,7 @@ for data in /srv/old /srv/postgresql; do
 done
 rm -rf /run/test /srv/* /tmp/.s.PGSQL.* /etc/ocf-aws/* /etc/sysctl.d/* /etc/tmpfiles.d/ocf-aws-*
 rm -f /etc/apt/apt.conf.d/52ocf-aws-*
-rm -f /etc/systemd/system/corosync.service.d/postgresql.conf /sys/dev/block/$(mountpoint -d /srv)/device/model
+rm -f /sys/dev/block/$(mountpoint -d /srv)/device/model
 mkdir -p /run/test/bin
 truncate --size=0 /run/test/calls /run/test/units /run/test/rules
 """
@@ -349,15 +350,10 @@ def test_removal_on_the_second_node_bars_the_import_but_not_a_new_database(agent
         setup.form_all(lab)
         setup.wait_formed(lab)
         operator = setup.Operator(lab)
-
-        def await_status(name, status):
-            query = ["attrd_updater", "--query", "--name=db-status", f"--node={name}"]
-            until(lambda: status in lab.exec("n1", *query, check=False).stdout, 180, status, 2)
-
         operator.write_files("db", *REPLICATION.split(), "--ip", VIP)
         operator.run_on_nodes("db", "xml")
-        await_status("n2", "HS:sync")
-        operator.run("n1", "/usr/libexec/ocf-aws/postgresql", "switchover")
+        assert wait_healthy(lab) == "n1"
+        operator.run("n1", "ocf-aws", "switchover", "db", "--yes")
         operator.run("n1", "sh", "db/cluster.sh", "--remove")
         for name in operator.nodes:
             operator.run(name, "sh", "-ec", "sh db/node.sh --remove; mkdir /srv/new")
@@ -368,5 +364,4 @@ def test_removal_on_the_second_node_bars_the_import_but_not_a_new_database(agent
         operator.run("n1", "sh", "-c", re.search("of it, run: (.*)", said)[1])
         operator.write_files("db", "--without", "import")
         operator.run_on_nodes("db", "xml")
-        await_status("n1", "PRI")
-        await_status("n2", "HS:sync")
+        assert wait_healthy(lab) == "n1"
