@@ -7,8 +7,8 @@
 #include "cluster/cib.h"
 #include "cluster/node_attribute.h"
 #include "server/sql.h"
-#include "state/real.h"
 #include "state/worker.h"
+#include "state/world.h"
 
 #include <inttypes.h>
 
@@ -80,7 +80,7 @@ read_link(struct node *n, size_t member, struct sender *ret)
 {
     struct world *w = world_of(n);
 
-    TRY(world_look(w, n->names, n->n, n->e));
+    TRY(server_look(&w->server, n->names, n->n, &w->look, n->e));
     *ret = w->look.view.links[member];
     return ret->id != 0 ? 0 : err_set(n->e, ERR_CONNECT, "%s does not replicate", n->names[member]);
 }
