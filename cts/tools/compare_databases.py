@@ -64,10 +64,10 @@ class Ours:
         operator.run_on_nodes("db", "xml")
 
     def healthy_active(self) -> str | None:
-        active = healthy_active_node(self.lab)
-        if active:
-            self.lab.exec(active, "crm_resource", "--wait", timeout_s=SETTLE_S)
-        return active
+        if (active := healthy_active_node(self.lab)) is None:
+            return None
+        self.lab.exec(active, "crm_resource", "--wait", timeout_s=SETTLE_S)
+        return healthy_active_node(self.lab)
 
     def switch_over(self, active: str) -> None:
         nodes = list(self.lab.topology.nodes)

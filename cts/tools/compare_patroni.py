@@ -24,7 +24,7 @@ from contextlib import ExitStack
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
-from harness import large_database, release, status
+from harness import large_database, release
 from harness.agent_runner import AGENTS, BUILD
 from harness.progress import logs_kept_on_error, say
 from harness.replicated_postgresql import RESOURCE, SETTLE_S, Writer, create_table, writing
@@ -51,6 +51,8 @@ FORMER = {OURS: "ocf-aws 0.4.0", PAIR: "ocf-aws 0.4.0, two nodes"}
 STOPPING_S = 2
 # The first is the longest cycle of a monitor at rest.
 REST_S, WRITES_S = 60, 30
+# The history looks at the cluster in three more monitors after each change.
+AFTER_CHANGE_S = 45
 # A client's first connection is told to the other nodes by the next monitor of the address.
 CONNECTION_SHARED_S = 12
 BETWEEN, RECONNECTING = "between actions", "standbys and client reconnect"
@@ -134,6 +136,8 @@ class Comparison:
         )
         end.enter_context(logs_kept_on_error(lab, OUTPUT / lab_name))
         lab.control.settings(stopping_s=STOPPING_S, stopping_without_os_s=STOPPING_S)
+        # The IAM policy of 0.4.0 does not name the instance of an interface.
+        lab.control.settings(checks_instances=name not in FORMER.values())
         self._ours[name] = Ours(lab, name)
         for mode in MODES if has_patroni else ():
             self._rivals.append(rival := Patroni(lab, mode))
@@ -176,8 +180,7 @@ class Comparison:
 
     def _measure_rest(self) -> None:
         active = {name: (each.lab, _wait_healthy(each)) for name, each in self._ours.items()}
-        for name in FORMER:
-            status.wait_for(*active[name], None)
+        time.sleep(AFTER_CHANGE_S)
         self.costs += compare_rest.measure(active, f"at rest, {REST_S} s", REST_S)
         for system in self._ours.values():
             self._start_client(system)
