@@ -92,12 +92,11 @@ introduce(struct node *n, const struct promotion *record)
 
     TRY(DO(n, store_claim, (struct claim){.is_replicated = true}));
     TRY(DO(n, look, &view));
-    TRY(report_record(n, &view, record));
-    if (is_vouched(n, &view)) {
-        return 0;
+    if (!is_vouched(n, &view)) {
+        TRY(DO(n, set_score, n->self, SCORE_BARRED));
+        TRY(DO(n, read_notes).source == NO_MEMBER ? 0 : DO(n, detach));
     }
-    TRY(DO(n, set_score, n->self, SCORE_BARRED));
-    return DO(n, read_notes).source == NO_MEMBER ? 0 : DO(n, detach);
+    return report_record(n, &view, record);
 }
 
 /*
@@ -184,7 +183,8 @@ follow(struct node *n, const struct server_view *view, size_t active, uint64_t e
         TRY(DO(n, review_volumes, &r.volumes));
     } else if (relate(n, active, &r) < 0) {
         TRY(view->role == SERVER_DOWN ? standby_rest(n) : 0);
-        TRY(is_pair(n) ? report_record(n, view, &r.data.record) : 0);
+        /* With its run reported, one that streams would be at rest, and never be introduced. */
+        TRY(is_pair(n) && !view->is_streaming ? report_record(n, view, &r.data.record) : 0);
         return view->role == SERVER_STANDBY && DO(n, is_offered)
                    ? n->e->code
                    : bar(n, "cannot be compared with the active database: %s", n->e->text);
