@@ -7,25 +7,15 @@ The judge is a copy of the data that starts as a standby: it replays all that Po
 import random
 import shutil
 import subprocess
-import tempfile
-from pathlib import Path
 
 import pytest
-from harness import postgresql_version
+from harness import plain_postgresql, postgresql_version
 from harness.agent_runner import BUILD
+from harness.plain_postgresql import as_postgres
 from lab.state import until
 
 SEGMENT = 1 << 20
 WAITING = "SELECT 1 FROM pg_stat_activity WHERE wait_event = 'RecoveryRetrieveRetryInterval'"
-
-
-def as_postgres(program, *arguments, check=True):
-    argv = [f"{postgresql_version.programs()}/{program}", *map(str, arguments)]
-    done = subprocess.run(
-        argv, user="postgres", cwd="/", capture_output=True, text=True, check=False
-    )
-    assert done.returncode == 0 or not check, done.stdout + done.stderr
-    return done.stdout.strip()
 
 
 def number(lsn):
@@ -33,21 +23,7 @@ def number(lsn):
     return int(high, 16) << 32 | int(low, 16)
 
 
-class Database:
-    def __init__(self, data):
-        self.data = data
-
-    def start(self):
-        options = f"-k {self.data} -c listen_addresses= -c fsync=off -c shared_buffers=8MB"
-        options += " -c autovacuum=off -c wal_keep_size=64MB"
-        as_postgres("pg_ctl", "start", "-D", self.data, "-o", options, "-l", self.data / "log")
-
-    def stop(self, mode="immediate"):
-        as_postgres("pg_ctl", "stop", "-D", self.data, "-m", mode, check=False)
-
-    def sql(self, query):
-        return as_postgres("psql", "-XAtq", "-h", self.data, "-c", query)
-
+class Database(plain_postgresql.Database):
     def write(self, size):
         """Write one record, and flush it. Returns the LSN of its end."""
         emit = f"SELECT pg_logical_emit_message(true, '', repeat('x', {size}))"
@@ -58,10 +34,6 @@ class Database:
         with (self.data / f"pg_wal/{1:08X}{0:08X}{lsn // SEGMENT:08X}").open("r+b") as segment:
             segment.seek(lsn % SEGMENT)
             segment.write(b"?")
-
-    def copy(self, name):
-        subprocess.run(["cp", "-a", self.data, self.data.with_name(name)], check=True)
-        return Database(self.data.with_name(name))
 
     def read_by_agent(self):
         argv = [BUILD / "tests/tool_wal_end", postgresql_version.programs(), self.data]
@@ -84,10 +56,7 @@ class Database:
 
 @pytest.fixture(scope="module")
 def template():
-    with tempfile.TemporaryDirectory() as directory:
-        shutil.chown(directory, "postgres")
-        data = Path(directory, "template")
-        as_postgres("initdb", "--no-sync", "--wal-segsize=1", "--auth=peer", data)
+    with plain_postgresql.new_data() as data:
         yield Database(data)
 
 
