@@ -531,8 +531,7 @@ static bool
 is_unaware(const struct cluster *c, size_t i)
 {
     return (c->truth.given_up & 1U << i) != 0 &&
-           (c->nodes[1 - i].attributes.end.timeline == 0 || c->cut_loser != NOBODY) &&
-           record_numbered(c->nodes[i].disk.record)->state != RECORD_SUPERSEDED;
+           (c->nodes[1 - i].attributes.end.timeline == 0 || c->cut_loser != NOBODY);
 }
 
 static bool
@@ -598,26 +597,58 @@ force_as_advised(struct trial *t, size_t i)
     return true;
 }
 
-/* The command has the instance stopped meanwhile. A failed start advises it in its exit reason. */
 static bool
-discard(struct trial *t, size_t i)
+may_discard_on(const struct cluster *c, size_t i)
+{
+    return is_idle(c) && c->nodes[c->truth.opened].belief == BELIEF_PROMOTED &&
+           c->truth.opened != i;
+}
+
+/* The command has the instance stopped meanwhile. */
+static void
+copy_anew(struct trial *t, size_t i)
 {
     struct cluster *c = t->cluster;
     struct machine *m = &c->nodes[i];
 
-    if ((m->attributes.advice != ADVICE_DISCARD && !m->is_banned) || !is_idle(c) ||
-        c->nodes[c->truth.opened].belief != BELIEF_PROMOTED || c->truth.opened == i) {
+    if (!succeeds(t, i, clone_stop)) {
+        believe(c, i, BELIEF_LOST);
+        return;
+    }
+    m->disk = (struct disk){.is_replicated = c->n == 2};
+    m->is_restored = false;
+    m->is_banned = false;
+    c->truth.given_up = 0;
+    database_copy(c, i, c->truth.opened);
+    believe(c, i, BELIEF_STOPPED);
+    notify_stop(c, i);
+}
+
+/* A failed start advises it in its exit reason. */
+static bool
+discard_as_advised(struct trial *t, size_t i)
+{
+    struct cluster *c = t->cluster;
+
+    if ((c->nodes[i].attributes.advice != ADVICE_DISCARD && !c->nodes[i].is_banned) ||
+        !may_discard_on(c, i)) {
         return false;
     }
     c->truth.violated |= is_intact(c, i) ? NODES_NEEDLESS_OPERATOR : 0;
-    if (succeeds(t, i, clone_stop)) {
-        m->disk = (struct disk){.is_replicated = c->n == 2};
-        c->truth.given_up = 0;
-        m->is_restored = false;
-        m->is_banned = false;
-        database_copy(c, i, c->truth.opened);
-        believe(c, i, BELIEF_STOPPED);
+    copy_anew(t, i);
+    return true;
+}
+
+static bool
+discard(struct trial *t, size_t i)
+{
+    struct cluster *c = t->cluster;
+
+    if (c->n != 2 || !may_discard_on(c, i) || c->nodes[i].belief <= BELIEF_UNPROBED ||
+        c->nodes[1 - i].run.server != SERVER_PRIMARY || !spend(&c->left.forces)) {
+        return false;
     }
+    copy_anew(t, i);
     return true;
 }
 
@@ -902,7 +933,10 @@ restore(struct trial *t, size_t i)
     for (size_t k = 0; k < c->n; k++) {
         kept |= history_marks(c->nodes[k].disk.history);
     }
-    c->truth.acknowledged &= kept;
+    /* Two nodes can tell in these cases that the original volume may have more. */
+    if (c->n > 2 || (c->nodes[i].disk.is_replicated && !c->nodes[1 - i].is_restored)) {
+        c->truth.acknowledged &= kept;
+    }
     c->truth.is_closed_cleanly &= c->truth.opened != i;
     c->truth.n_restores++;
     c->truth.alone[i] = 0;
@@ -929,7 +963,7 @@ const struct event cluster_events[] = {
     {"lets its commits wait in vain", wait_in_vain, EVENT_ADVISED, OVERLAPS_NONE},
     {"may be started again", let_go, EVENT_USUAL, OVERLAPS_NONE},
     {"boots", boot, EVENT_USUAL, OVERLAPS_NONE},
-    {"discard, as advised", discard, EVENT_ADVISED, OVERLAPS_NONE},
+    {"discard, as advised", discard_as_advised, EVENT_ADVISED, OVERLAPS_NONE},
     {"resume, as advised", resume_as_advised, EVENT_ADVISED, OVERLAPS_NONE},
     {"resume --force, as advised", force_as_advised, EVENT_ADVISED, OVERLAPS_NONE},
     {"is chosen by a late score", choose_any, EVENT_DISORDER, OVERLAPS_NONE},
@@ -945,6 +979,7 @@ const struct event cluster_events[] = {
     {"is to be probed again", probe_again, EVENT_OTHER, OVERLAPS_NONE},
     {"begins maintenance mode", begin_maintenance, EVENT_OTHER, OVERLAPS_NONE},
     {"resume --force", force, EVENT_OTHER, OVERLAPS_NONE},
+    {"discard", discard, EVENT_OTHER, OVERLAPS_NONE},
     {"is stopped by hand", stop_by_hand, EVENT_OTHER, OVERLAPS_ALL},
     {"is started by hand", start_by_hand, EVENT_OTHER, OVERLAPS_ALL},
     {"is promoted by hand", promote_by_hand, EVENT_OTHER, OVERLAPS_ALL},

@@ -142,7 +142,8 @@ has_false_claim(const struct cluster *c, size_t i)
         return c->truth.alone[i] != 0;
     }
     return (c->truth.acknowledged & ~history_marks(m->disk.history)) != 0 && !m->is_restored &&
-           (c->truth.given_up & 1U << i) == 0;
+           (c->truth.given_up & 1U << i) == 0 &&
+           record_numbered(m->disk.record)->state < RECORD_SUPERSEDED;
 }
 
 /* After an event. Worlds get equal bytes if they differ only in numbers that do not matter. */

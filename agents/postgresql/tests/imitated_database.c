@@ -47,11 +47,11 @@ acknowledge(struct cluster *c, size_t i)
 void
 database_release(struct cluster *c, size_t i)
 {
-    const uint8_t before = c->truth.acknowledged;
-
     if (c->nodes[i].run.server == SERVER_PRIMARY && c->nodes[i].run.commits_alone) {
+        const uint8_t known = c->truth.acknowledged | history_marks(c->nodes[1 - i].disk.history);
+
         acknowledge(c, i);
-        c->truth.alone[i] |= c->truth.acknowledged & (uint8_t)~before;
+        c->truth.alone[i] |= c->truth.acknowledged & (uint8_t)~known;
     }
 }
 
@@ -143,6 +143,7 @@ database_replicate(struct cluster *c, size_t i)
     m->run.is_connected = true;
     source->run.dead_link = 0;
     m->disk.history = source->disk.history;
+    c->truth.alone[m->run.source] = 0;
     acknowledge(c, m->run.source);
 }
 
@@ -175,7 +176,7 @@ database_copy(struct cluster *c, size_t i, size_t source)
     d->is_for_standby = true;
     d->is_unusable = false;
     c->truth.excused &= (uint8_t)~(1U << i);
-    c->truth.alone[i] = 0;
+    c->truth.alone[i] = c->truth.alone[source] = 0;
 }
 
 void

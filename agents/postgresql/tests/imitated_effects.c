@@ -306,11 +306,8 @@ static void
 judge_opening(struct node *n)
 {
     struct truth *t = &cluster_of(n)->truth;
-    const enum belief former = cluster_of(n)->nodes[t->opened].belief;
-    const bool is_unknown = n->n == 2 && (former == BELIEF_LEFT || former == BELIEF_UNPROBED);
 
-    /* One that was left running without Pacemaker must only acknowledge no commit. */
-    t->violated |= t->is_still_open && !is_unknown ? NODES_TWO_ACTIVE : 0;
+    t->violated |= t->is_still_open ? NODES_TWO_ACTIVE : 0;
     t->violated |= (t->acknowledged & ~history_marks(machine_of(n)->disk.history)) != 0
                        ? NODES_COMMIT_LOST
                        : 0;
@@ -383,6 +380,7 @@ store_record(struct node *n, const struct promotion *p)
 
     STEP(n);
     machine_of(n)->disk.record = record_number(p);
+    c->truth.given_up &= p->state == RECORD_SUPERSEDED ? (uint8_t)~(1U << n->self) : UINT8_MAX;
     /* The cluster adopts a timeline by --force, or if a DBA has begun it on the active node. */
     if (machine_of(n)->belief == BELIEF_PROMOTED ||
         (p->epoch > c->clock && c->truth.forced == n->self)) {
@@ -391,6 +389,10 @@ store_record(struct node *n, const struct promotion *p)
         c->truth.by_hand &= (uint8_t)~history_marks(machine_of(n)->disk.history);
     }
     if (p->epoch > c->clock) {
+        const enum belief former = c->nodes[c->truth.opened].belief;
+
+        /* A database that was left running without Pacemaker must only acknowledge no commit. */
+        c->truth.is_still_open &= c->n > 2 || (former != BELIEF_LEFT && former != BELIEF_UNPROBED);
         c->clock = (uint8_t)p->epoch;
         c->truth.is_closed_cleanly &= c->truth.opened == n->self;
     }

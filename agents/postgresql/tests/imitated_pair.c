@@ -20,15 +20,11 @@ imitated_read_claim(struct node *n, struct claim *ret)
 int
 imitated_store_claim(struct node *n, struct claim claim)
 {
-    struct cluster *c = cluster_of(n);
     struct disk *d = &machine_of(n)->disk;
 
     STEP(n);
     d->is_replicated = claim.is_replicated;
     d->vouched_run = claim.is_replicated ? (identity)claim.vouched_run : 0;
-    if (claim.is_replicated) {
-        c->truth.alone[n->self] &= (uint8_t)~history_marks(c->nodes[1 - n->self].disk.history);
-    }
     return 0;
 }
 

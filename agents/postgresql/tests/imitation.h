@@ -160,8 +160,8 @@ struct truth {
     uint8_t waived;         /* what was acknowledged then */
     uint8_t excused;        /* a bit for each node that may need an operator for a good reason */
     uint8_t n_restores;
-    uint8_t given_up;            /* a bit for the one of two nodes that --force has left behind */
-    uint8_t alone[MACHINES_MAX]; /* what each node has acknowledged without another */
+    uint8_t given_up;            /* a bit for one of two nodes that does not know of a --force */
+    uint8_t alone[MACHINES_MAX]; /* what each node has acknowledged, and no other has had */
 };
 
 /* How often each kind of event may still happen. */
@@ -175,7 +175,7 @@ struct allowance {
     uint8_t disorders; /* the cluster takes another step than its usual next one */
     uint8_t snapshots;
     uint8_t restores;
-    uint8_t forces;
+    uint8_t forces; /* or, on two nodes, a discard that nobody has advised */
     uint8_t by_hand;
 };
 

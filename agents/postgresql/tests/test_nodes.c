@@ -11,10 +11,12 @@
 #define C    "00000001-0000000003000300"
 #define NEXT "00000002-0000000003000180"
 
-/* The records of a stray, of a promotion at A, and of a later one at the same place. */
-#define STRAY  "stray:0:n1:"
-#define FIRST  "valid:100:n1:" A
-#define FORCED "valid:200:n2:" A
+/* The records of a stray, of a promotion at A, of a later one at the same place, and of the
+ * first one after that. */
+#define STRAY    "stray:0:n1:"
+#define FIRST    "valid:100:n1:" A
+#define FORCED   "valid:200:n2:" A
+#define GIVEN_UP "superseded:100:n1:" A
 
 static struct position
 position_of(const char *text, struct wal_memory **memory)
@@ -207,6 +209,104 @@ active_node_remembers_what_each_standby_had(void **)
     wal_memory_free(memory);
 }
 
+/* One of two members. */
+struct half {
+    const char *end;
+    const char *record;
+    bool is_restored;
+    bool was_alone;
+    bool is_sure;
+};
+
+static struct member
+member_of(const struct half *h, struct wal_memory **memory)
+{
+    return (struct member){.end = position_of(h->end, memory),
+                           .record = record_of(h->record, memory),
+                           .is_restored = h->is_restored,
+                           .was_alone = h->was_alone,
+                           .is_sure = h->is_sure};
+}
+
+#define ALONE    .was_alone = true
+#define SURE     .is_sure = true
+#define RESTORED .is_restored = true
+
+static void
+one_of_two_is_promoted_only_with_all_commits(void **)
+{
+    static const struct {
+        const char *name;
+        enum promote_verdict verdict;
+        const char *forced;
+        struct half own;
+        struct half other;
+    } rows[] = {
+        {"the same data", PROMOTE_YES, "", {.end = B}, {.end = B}},
+        {"the other has more", PROMOTE_NO_NEWER, "", {A, SURE}, {.end = B}},
+        {"this one was alone", PROMOTE_YES, "", {B, ALONE}, {.end = A}},
+        {"the other was alone", PROMOTE_NO_ALONE, "", {.end = B}, {B, ALONE}},
+        {"both were alone", PROMOTE_NO_ALONE, "", {NEXT, ALONE}, {B, ALONE}},
+        {"vouched for", PROMOTE_YES, "", {B, SURE}, {}},
+        {"the other is off", PROMOTE_NO_MISSING, "", {B, ALONE}, {}},
+        {"the other is a stray", PROMOTE_NO_MISSING, "", {.end = B}, {NEXT, .record = STRAY}},
+        {"this one is a stray", PROMOTE_NO_STRAY, "", {NEXT, STRAY, SURE}, {.end = B}},
+        {"restored", PROMOTE_NO_RESTORED, "", {B, RESTORED, SURE}, {.end = B}},
+        {"the other is restored", PROMOTE_YES, "", {.end = B}, {A, RESTORED}},
+        {"forced", PROMOTE_YES, A, {A, RESTORED}, {B, ALONE}},
+        {"forced at another position", PROMOTE_NO_MISSING, A, {.end = B}, {}},
+    };
+
+    for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+        struct wal_memory *memory = nullptr;
+        struct member members[] = {member_of(&rows[i].other, &memory),
+                                   member_of(&rows[i].own, &memory)};
+        const enum promote_verdict verdict =
+            pair_may_promote(&(struct membership){.members = members, .n = 2}, 1,
+                             position_of(rows[i].forced, &memory));
+
+        wal_memory_free(memory);
+        if (verdict != rows[i].verdict) {
+            fail_msg("%s: %d", rows[i].name, verdict);
+        }
+    }
+}
+
+static void
+resume_refuses_a_database_that_may_lack_commits(void **)
+{
+    static const struct {
+        const char *name;
+        bool is_allowed;
+        struct half own;
+        struct half other;
+    } rows[] = {
+        {"the other is off", false, {.end = B}, {}},
+        {"and this one was alone", true, {B, ALONE}, {}},
+        {"but was given up", false, {B, GIVEN_UP, ALONE}, {}},
+        {"or only at its snapshot", false, {B, ALONE, RESTORED}, {}},
+        {"or is a stray", false, {NEXT, STRAY, ALONE}, {}},
+        {"the other is a stray", true, {B, ALONE}, {NEXT, .record = STRAY}},
+        {"the other was alone at its snapshot", true, {NEXT, ALONE}, {C, ALONE, RESTORED}},
+        {"on the same timeline", false, {C, ALONE}, {A, ALONE, RESTORED}},
+        {"on a later one", false, {C, ALONE}, {NEXT, ALONE, RESTORED}},
+        {"this one was forced", false, {NEXT, ALONE}, {C, ALONE}},
+    };
+
+    for (size_t i = 0; i < ARRAY_LEN(rows); i++) {
+        struct wal_memory *memory = nullptr;
+        struct member members[] = {member_of(&rows[i].other, &memory),
+                                   member_of(&rows[i].own, &memory)};
+        const bool is_allowed =
+            pair_may_resume(&(struct membership){.members = members, .n = 2}, 1);
+
+        wal_memory_free(memory);
+        if (is_allowed != rows[i].is_allowed) {
+            fail_msg("%s: %d", rows[i].name, is_allowed);
+        }
+    }
+}
+
 int
 main(void)
 {
@@ -215,6 +315,8 @@ main(void)
         cmocka_unit_test(rewind_removes_only_unacknowledged_records),
         cmocka_unit_test(one_of_three_is_promoted_only_with_all_commits),
         cmocka_unit_test(active_node_remembers_what_each_standby_had),
+        cmocka_unit_test(one_of_two_is_promoted_only_with_all_commits),
+        cmocka_unit_test(resume_refuses_a_database_that_may_lack_commits),
     };
 
     return cmocka_run_group_tests(tests, nullptr, nullptr);
