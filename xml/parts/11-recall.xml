@@ -47,6 +47,8 @@
   <recall name="port" from="{prefix}postgres" param="pgport" if="service=postgresql data=disk"/>
   <recall name="port" from="{prefix}samba" param="check_port" if="service=samba"/>
   <recall name="programs" from="{prefix}postgres" param="bindir" if="data=disk"/>
+  <!-- Otherwise the refusal of the former agent would be preceded by one of a change of the programs. -->
+  <recall name="programs" from="db" param="pgctl" suffix="/pg_ctl" if="data=replication"/>
   <recall name="programs" from="db" param="bindir" if="data=replication"/>
   <recall name="clients" from="{prefix}export" param="clientspec" if="service=nfs"/>
   <recall name="sid" from="{prefix}topology" param="SID"/>

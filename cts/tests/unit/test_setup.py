@@ -229,7 +229,7 @@ CHANGED = [
     ".//primitive[@id='db'][@type='pgsql']",
     ".//primitive[@id='db-copy']",
     ".//rsc_location[@id='only-complete-data']",
-    ".//alert[@id='db-alert']",
+    ".//alert[@id='db-alert']/..",
     ".//primitive[@id='db'][@type='pgsqlms']",
     ".//primitive[@id='db'][@type='postgresql']",
     ".//primitive[@id='postgres']",
