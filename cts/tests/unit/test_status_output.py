@@ -184,7 +184,12 @@ CHANGES = {
     ),
     "three databases get a quorum device": ("postgresql-3", [WITH_DEVICE], set()),
     "a service without data gets a quorum device": ("healthy", [WITH_DEVICE], set()),
-    "the states of copies expire": ("region-silent", [later(200)], {"copy-unknown"}),
+    # The records of two regions have the agents of an earlier version.
+    "the states of copies expire": (
+        "region-silent",
+        [later(200)],
+        {"copy-unknown", "upgrade-needed"},
+    ),
     "results expire": ("healthy", [later(800)], {"report-old"}),
     "a constraint excludes the standby": (
         "healthy",
