@@ -71,7 +71,8 @@ Requires:       %{name}%{?_isa} = %{version}-%{release}
 %description postgresql
 The resource agent ocf:aws:postgresql runs a PostgreSQL database on a
 replicated disk, or with streaming replication as a promotable clone.
-It is a package of its own because it needs libpq.
+This package also has the commands and checks that ocf-aws runs for any
+PostgreSQL. It is a package of its own because it needs libpq.
 
 %prep
 %autosetup

@@ -106,8 +106,12 @@ def test_no_cause_has_an_apostrophe() -> None:
 
 
 def test_no_explained_cause_is_outdated() -> None:
-    server = REPOSITORY.glob("agents/postgresql/server/*.c")
-    codes = [*SOURCES.values(), *(code_of(path.read_text(), keep_strings=True) for path in server)]
+    inner = [
+        path
+        for folder in ("actions", "checks", "server", "state")
+        for path in REPOSITORY.glob(f"agents/postgresql/{folder}/*.c")
+    ]
+    codes = [*SOURCES.values(), *(code_of(path.read_text(), keep_strings=True) for path in inner)]
     made = "\n".join(map(strings, codes))
     parts = manual.parts(manual.PAGE, manual.CAUSE)
     assert [part for part in parts if part not in made] == []
