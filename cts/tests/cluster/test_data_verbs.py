@@ -96,13 +96,15 @@ def test_rewind_saves_the_wal_that_it_removes_or_asks(nodes):
         assert "replicates from" in former.sh("ocf-aws rejoin db --yes")
         former.sh(f"test ! -e {saved}")
     else:
-        said = former.sh(f"mount -o remount,size=1g /srv; {SCRIPT} rejoin")
-        assert "replicates from" in said and former.sh(f"ls -d {saved}") in said
+        # Otherwise the agent's next attempt might come first.
+        former.sh(f"pcs node standby {former.name} --wait; mount -o remount,size=1g /srv")
+        said = former.sh(f"{SCRIPT} rejoin")
+        assert "when standby mode" in said and former.sh(f"ls -d {saved}") in said
         former.sh(f"grep -q only_here {saved}/*")
-    assert former.sql("SELECT to_regclass('only_here')") == ""
-    former.sh(f"""pcs node standby {former.name} --wait; umount -R /srv; umount -l /run/whole
-        pcs node unstandby {former.name}""")
+    former.sh("crm_standby --update on; crm_resource --wait; umount -R /srv; umount -l /run/whole")
+    former.sh("crm_standby --delete")
     wait_healthy(lab)
+    assert former.sql("SELECT to_regclass('only_here')") == ""
     former.sh(f"ocf-aws switchover db --to {former.name}")
 
 
