@@ -62,9 +62,6 @@ struct origin {
     size_t n_rooms;
 };
 
-#define EACH_TABLESPACE(t, o)                                                                      \
-    for (const struct tablespace *t = (o)->spaces; (t) < (o)->spaces + (o)->n_spaces; (t)++)
-
 /* --- before any change --- */
 
 static struct room *
@@ -268,12 +265,10 @@ staged(const struct tablespace *t)
 static void
 clear_staging(struct host *h, const struct origin *o)
 {
-    EACH_TABLESPACE(t, o)
-    {
+    for (const struct tablespace *t = o->spaces; t < o->spaces + o->n_spaces; t++) {
         check_tablespace(h, t);
     }
-    EACH_TABLESPACE(t, o)
-    {
+    for (const struct tablespace *t = o->spaces; t < o->spaces + o->n_spaces; t++) {
         RUN_AS_OWNER(h, "rm", "-rf", staged(t));
     }
 }
@@ -342,8 +337,7 @@ place_tablespace(struct host *h, const struct tablespace *t)
 static void
 adopt(struct host *h, struct origin *o)
 {
-    EACH_TABLESPACE(t, o)
-    {
+    for (const struct tablespace *t = o->spaces; t < o->spaces + o->n_spaces; t++) {
         place_tablespace(h, t);
     }
     /* This node now has no commit that its source lacks. */
