@@ -63,11 +63,14 @@ def refusal(lab: Lab, node: str, *arguments: str) -> str:
 def with_failing(lab: Lab, node: str, program: str, pattern: str) -> None:
     """Run prepare, and end it after a call of a program with arguments that match a pattern."""
     script = f"""
-        mkdir -p /run/failing
+        install -d -m 755 /run/failing
         echo '#!/bin/sh' >/run/failing/{program}
         cat >>/run/failing/{program} <<E
-$(command -v {program}) "\\$@" || exit
-case "\\$*" in {pattern}) sleep 1; kill -KILL 0 ;; esac
+case "\\$*" in {pattern}) ;; *) exec $(command -v {program}) "\\$@" ;; esac
+kill -STOP \\$PPID
+$(command -v {program}) "\\$@"
+sleep 1
+kill -KILL 0
 E
         chmod 755 /run/failing/{program}
         if PATH=/run/failing:$PATH setsid --wait {SCRIPT} prepare >/dev/null 2>&1; then exit 1; fi

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Databases of 0.3.0 get notes from `ocf-aws check`, and the manual's commands remove them."""
 
+from pathlib import Path
+
 import pytest
 from harness import postgresql_version, release, status
 from harness.lab_names import lab_name
@@ -39,12 +41,13 @@ def wait_for_notes(lab, *wanted):
 @pytest.mark.parametrize("count", [2, 3])
 def test_replicated_database_is_secured_under_a_writer(agents, tmp_path, count):
     """The nodes convert their files as they do after the restore of an old volume."""
-    released = release.build(release.FOURTH) / "build/libexec/postgresql"
+    programs, installed = release.build(release.FOURTH) / "build/libexec", Path(SCRIPT).parent
+    released = f"mount --bind {programs} {installed}; trap 'umount -l {installed}' EXIT; {SCRIPT}"
     with three_zones(lab_name(f"pgsecure{count}"), count, agents=agents) as lab:
         first, *others = nodes = [Node(lab, name) for name in lab.topology.nodes]
         for node in nodes:
             configure(lab, node.name)
-            node.sh(f"mount --bind {released} {SCRIPT}; {SCRIPT} prepare; umount {SCRIPT}")
+            node.sh(f"{released} prepare")
         create_table(lab, "n1")
         first.sh(f"{released} hand-over")
         for node in nodes:
