@@ -264,7 +264,10 @@ watch_active_of_two(struct node *n, const struct server_view *view)
 
     TRY(DO(n, set_score, n->self, SCORE_ACTIVE));
     /* Somebody may have restarted it as a standby and promoted it since the last monitor. */
-    TRY(notes.is_announced && notes.reported_run == view->run ? 0 : announce(n, view));
+    if (!notes.is_announced || notes.reported_run != view->run) {
+        TRY(pair_renew_memory(n));
+        TRY(announce(n, view));
+    }
     TRY(pair_lead(n, view));
     return DO(n, review_volumes, &volumes);
 }
@@ -318,9 +321,11 @@ watch_active(struct node *n, const struct server_view *view)
     TRY(is_known_timeline && DO(n, read_notes).is_announced ? 0 : announce(n, view));
     struct membership m = comparison_members(n, &c, members);
 
-    if (remember_standbys(&m, n->self)) {
-        const bool can_wait = can_memory_wait(n, &m, &c.memory);
+    if (remember_standbys(&m, n->self) || view->waits_for_none) {
+        const bool can_wait = !view->waits_for_none && can_memory_wait(n, &m, &c.memory);
 
+        /* If a DBA lets commits go on alone, no promotion is possible without this node. */
+        m.unfollowed = view->waits_for_none ? n->self : m.unfollowed;
         comparison_keep(&m, &c.memory);
         TRY(can_wait ? 0 : DO(n, remember, &c.memory, false));
         TRY(DO(n, store_confirmed, m.latest));

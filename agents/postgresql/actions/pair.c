@@ -35,6 +35,54 @@ remember_run(struct node *n, uint64_t run)
     return DO(n, remember, &m, true);
 }
 
+/* Behind a cut the other node has not got the memory, and the cut may end without a fencing. */
+static int
+tell_run(struct node *n, uint64_t run)
+{
+    TRY(remember_run(n, run));
+    return DO(n, is_present, other(n))
+               ? 0
+               : err_set(n->e, ERR_CONNECT, "%s is cut off", n->names[other(n)]);
+}
+
+/* A standby that streams gets another turn. */
+static int
+begin_anew(struct node *n)
+{
+    TRY(DO(n, end_vouching));
+    DO(n, note_link, 0);
+    return 0;
+}
+
+int
+pair_renew_memory(struct node *n)
+{
+    struct memory m = {};
+
+    TRY(DO(n, recall, &m));
+    if (m.unfollowed == n->self) {
+        return 0;
+    }
+    TRY(begin_anew(n));
+    m = (struct memory){.serial = m.serial + 1, .unfollowed = n->self, .forced = NO_MEMBER};
+    return DO(n, remember, &m, true);
+}
+
+/* A DBA can override synchronous_standby_names, as when commits hang. */
+static int
+withdraw_vouching(struct node *n)
+{
+    struct claim claim = {};
+
+    TRY(DO(n, read_claim, &claim));
+    if (claim.vouched_run == RUN_UNKNOWN) {
+        return 0;
+    }
+    TRY(begin_anew(n));
+    TRY(tell_run(n, RUN_UNKNOWN));
+    return DO(n, store_claim, (struct claim){});
+}
+
 /* A node that is only cut off has no report here, and is not down. */
 static bool
 has_ended(struct node *n, const struct report *reports, uint64_t run)
@@ -77,8 +125,10 @@ pair_lead(struct node *n, const struct server_view *view)
     const uint64_t link = view->links[other(n)].id;
 
     if (link == 0) {
-        return pair_go_alone(n, nullptr, false);
+        TRY(pair_go_alone(n, nullptr, false));
+        return view->waits_for_none ? withdraw_vouching(n) : 0;
     }
+    TRY(view->links[other(n)].is_awaited ? 0 : withdraw_vouching(n));
     if (link != notes.link && !notes.is_vouching) {
         TRY(DO(n, let_commit_alone, false));
         TRY(DO(n, begin_vouching));
@@ -118,11 +168,7 @@ pair_vouch(struct node *n)
     TRY(claim.vouched_run == RUN_UNKNOWN ? DO(n, enforce_waiting, other(n)) : 0);
     TRY(DO(n, await_receipt, other(n)));
     TRY(DO(n, store_claim, (struct claim){.is_replicated = true, .vouched_run = run}));
-    TRY(remember_run(n, run));
-    /* Behind a cut it has not got that, and the cut may end without a fencing. */
-    if (!DO(n, is_present, other(n))) {
-        return err_set(n->e, ERR_CONNECT, "%s is cut off", n->names[other(n)]);
-    }
+    TRY(tell_run(n, run));
     DO(n, note_link, view.links[other(n)].id);
     return 0;
 }

@@ -27,6 +27,9 @@ int pair_require_told(struct node *n, const struct report *reports, bool is_forc
  */
 int pair_go_alone(struct node *n, const struct report *reports, bool is_forced) OCF_MUST_CHECK;
 
+/*! \brief For the active node: restore what a restart of Pacemaker on both nodes has erased. */
+int pair_renew_memory(struct node *n) OCF_MUST_CHECK;
+
 /*! \brief The monitor of the active database. At rest it starts no program. */
 int pair_lead(struct node *n, const struct server_view *view) OCF_MUST_CHECK;
 

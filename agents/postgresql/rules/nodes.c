@@ -173,7 +173,11 @@ pair_may_promote(const struct membership *m, size_t self, struct position forced
     const struct member *other = &m->members[1 - self];
     enum promote_verdict verdict = PROMOTE_YES;
 
-    if (is_obvious(m, self, forced, &verdict)) {
+    /* No client was told of what a standby that is sure has missed, such as the last checkpoint. */
+    const bool can_spare_rest =
+        own->is_sure && !other->was_alone && own->end.timeline == other->end.timeline;
+
+    if (is_obvious(m, self, forced, &verdict) && (verdict != PROMOTE_NO_NEWER || !can_spare_rest)) {
         return verdict;
     }
     if (own->is_restored) {

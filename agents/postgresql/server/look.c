@@ -19,7 +19,7 @@ static const char query[] =
     "WHERE pg_is_in_recovery() "
     "UNION ALL SELECT 'primary', '', "
     "('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint::text, NULL, "
-    "pg_current_wal_flush_lsn(), NULL::int, NULL::bool "
+    "pg_current_wal_flush_lsn(), NULL::int, current_setting('synchronous_standby_names') <> '' "
     "WHERE NOT pg_is_in_recovery() "
     "UNION ALL (SELECT 'sender', application_name, NULL, replay_lsn, flush_lsn, "
     "CASE WHEN state = 'streaming' AND flush_lsn <= sent_lsn THEN pid END, "
@@ -106,6 +106,7 @@ take_rows(const struct server *s, const struct rows *rows, const char *const nam
         } else if (strcmp(rows_get(rows, row, KIND), "primary") == 0) {
             ret->role = SERVER_PRIMARY;
             ret->flushed_lsn = at.lsn;
+            ret->waits_for_none = rows_get(rows, row, IS_AWAITED)[0] == 'f';
             take_standbys(s, rows, (struct position){.timeline = at.timeline}, names, n_names, ret);
         } else {
             take_link(rows, row, names, n_names, ret);

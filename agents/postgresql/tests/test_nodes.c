@@ -243,7 +243,10 @@ one_of_two_is_promoted_only_with_all_commits(void **)
         struct half other;
     } rows[] = {
         {"the same data", PROMOTE_YES, "", {.end = B}, {.end = B}},
-        {"the other has more", PROMOTE_NO_NEWER, "", {A, SURE}, {.end = B}},
+        {"the other has more", PROMOTE_NO_NEWER, "", {.end = A}, {.end = B}},
+        {"the other has more than it acknowledged", PROMOTE_YES, "", {A, SURE}, {.end = B}},
+        {"the other has more of its own", PROMOTE_NO_NEWER, "", {A, SURE}, {B, ALONE}},
+        {"the other has a later timeline", PROMOTE_NO_NEWER, "", {B, SURE}, {.end = NEXT}},
         {"this one was alone", PROMOTE_YES, "", {B, ALONE}, {.end = A}},
         {"the other was alone", PROMOTE_NO_ALONE, "", {.end = B}, {B, ALONE}},
         {"both were alone", PROMOTE_NO_ALONE, "", {NEXT, ALONE}, {B, ALONE}},

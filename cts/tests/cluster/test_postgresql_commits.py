@@ -7,12 +7,12 @@ all rows of its cluster.
 
 import re
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
 import pytest
 from harness import status
-from harness.clusters import attribute
+from harness.clusters import attribute, failures
 from harness.lab_names import lab_name
 from harness.postgresql_alone import Node
 from harness.postgresql_two_nodes import switch
@@ -186,6 +186,32 @@ class TestTwoNodes:
         assert two.check() == standby
         lab.repair()
 
+    def test_standby_takes_over_without_the_last_checkpoint(self, two: Cluster) -> None:
+        lab, (active, standby) = two.lab, two.roles()
+        two.commit(active)
+        with stalled(lab, standby):
+            lab.exec(active, "pcs", "resource", "ban", "db-clone", active, "--promoted")
+            until(lambda: active_node(lab) == standby, SETTLE_S, f"{standby} to be promoted", 1)
+        lab.exec(active, "pcs", "resource", "clear", "db-clone")
+        assert two.check() == two.roles()[0] == standby
+
+    def test_lone_database_returns_after_a_restart_of_both_pacemakers(self, two: Cluster) -> None:
+        lab, (active, standby) = two.lab, two.roles()
+        two.patch(standby)
+        lab.exec(active, "pcs", "property", "set", "maintenance-mode=true")
+        lab.exec(active, "crm_resource", "--wait")
+        for change in (lab.stop_cluster, lab.start_cluster):
+            for node in (standby, active):
+                change(node)
+        until(lambda: two.promoted() == active, SETTLE_S, "the probe", 1)
+        lab.exec(active, "pcs", "property", "set", "maintenance-mode=false")
+        lab.exec(active, "crm_resource", "--wait", timeout_s=SETTLE_S)
+        two.commit(active)
+        lab.exec(active, "sh", "-ec", CRASH)
+        until(lambda: failures(lab), SETTLE_S, "the cluster to notice the crash", 0.5)
+        assert two.check() == active
+        lab.exec(active, "sh", "-ec", f"pcs node unstandby {standby}; crm_resource --cleanup")
+
     def test_restored_data_is_saved_before_a_rewind(self, two: Cluster) -> None:
         lab, (active, standby) = two.lab, two.roles()
         with stalled(lab, standby):
@@ -352,6 +378,31 @@ def test_operator_names_the_copy_after_all_volumes_were_replaced(agents: Path, n
         wait_restored(lab, members[1], "no")
         lab.exec(members[0], "ocf-aws", "switchover", "db", timeout_s=SETTLE_S)
         assert cluster.check() != members[0]
+
+
+@pytest.mark.parametrize("nodes", [2, 3])
+def test_standby_is_not_promoted_after_a_dba_has_let_commits_go_on(
+    agents: Path, nodes: int
+) -> None:
+    with running(f"pgasync{nodes}", nodes, agents) as cluster, ExitStack() as stack:
+        lab, (active, *standbys) = cluster.lab, cluster.roles()
+        cluster.commit(active)
+        cluster.wait_recorded(active)
+        for node in standbys:
+            stack.enter_context(stalled(lab, node))
+        sql(lab, active, "ALTER SYSTEM SET synchronous_standby_names = ''")
+        sql(lab, active, "SELECT pg_reload_conf()")
+        cluster.commit(active)
+        # The connections outlast a monitor of the active database.
+        senders = "SELECT count(*) FROM pg_stat_replication WHERE usename = 'replicator'"
+        until(lambda: sql(lab, active, senders) == "0\n", SETTLE_S, "the connections to end", 1)
+        with until_it_boots(lab, active):
+            lab.kill(active)
+        lab.kill(active)
+        until(lambda: waiting(lab.cluster()), SETTLE_S, "a standby to be refused", 1)
+        assert active_node(lab) is None
+        lab.repair()
+        assert cluster.check() == active
 
 
 def wait_restored(lab: Lab, node: str, value: str) -> None:
