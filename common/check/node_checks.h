@@ -3,7 +3,6 @@
 #define OCF_AWS_NODE_CHECKS_H
 
 #include "aws/client.h"
-#include "check/database.h"
 #include "check/report.h"
 
 /* The checks behind the parts of a report. Each appends its findings to `ret`. */

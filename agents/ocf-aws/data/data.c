@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The commands for the replicated data of this node. They find its kind, and call its program. */
+#include "check/database.h"
 #include "check/node_checks.h"
 #include "cli/commands.h"
 #include "cluster/known_services.h"

@@ -101,7 +101,8 @@ def test_data_of_an_interrupted_rewind_is_copied_again(cluster: Cluster) -> None
         wait_reason(lab, active, "ocf-aws rejoin")
         lab.exec(active, "chmod", "400", "/srv/postgresql/pg_xact/0000")
         sql(lab, heir, f"GRANT {grant} TO replicator")
-        lab.exec(active, "ocf-aws", "rejoin", "db", check=False, timeout_s=SETTLE_S)
+        failed = lab.exec(active, "ocf-aws", "rejoin", "db", check=False, timeout_s=SETTLE_S)
+        assert "could not open target file" in failed.stdout + failed.stderr
         with until_it_boots(lab, active):
             lab.kill(active)
         until(lambda: "has not finished" in str(failures(lab)), SETTLE_S, "the reason", 1)
