@@ -16,7 +16,11 @@
  */
 
 /* The databases, as one node numbers them. */
-enum : size_t { PEER_OWN, PEER_SIBLING, PEER_REMOTE, PEERS_MAX = 6, NO_PEER = SIZE_MAX };
+constexpr size_t PEER_OWN = 0;
+constexpr size_t PEER_SIBLING = 1;
+constexpr size_t PEER_REMOTE = 2; /* the first of the other region */
+constexpr size_t PEERS_MAX = 6;
+constexpr size_t NO_PEER = SIZE_MAX;
 
 /* The other region has taken over from the lineage with this digest. */
 struct supersession {

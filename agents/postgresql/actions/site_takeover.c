@@ -161,12 +161,12 @@ judge_in_silence(struct site *s, struct takeover *t, struct position shown)
     const struct database *peers = t->survey.peers;
     bool has_answered[PEERS_MAX] = {};
 
-    for (size_t i = PEER_REMOTE; i < s->n; i++) {
+    for (size_t i = PEER_REMOTE; i < PEERS_MAX; i++) {
         has_answered[i] = peers[i].role != DATABASE_SILENT;
     }
     TRY(DO(s, shut_down));
     TRY(judge(s, t, shown));
-    for (size_t i = PEER_REMOTE; i < s->n; i++) {
+    for (size_t i = PEER_REMOTE; i < PEERS_MAX; i++) {
         TRY(has_answered[i] && peers[i].role == DATABASE_SILENT ? refuse(t, END_FALLS_SILENT) : 0);
     }
     return require_consent(s, t);

@@ -43,10 +43,9 @@ struct question {
     const char *address; /* nullptr for the server of this node */
     struct buf conninfo;
     pthread_t thread;
-    bool has_thread;
-    /* The answer. */
-    struct rows *rows;
+    struct rows *rows;       /* the answer */
     enum database_role role; /* if there are no rows */
+    bool has_thread;
 };
 
 static void *

@@ -26,6 +26,8 @@ enum database_role {
 
 struct database {
     enum database_role role;
+    bool is_paused;  /* it receives WAL but does not replay it, as with a lower max_connections */
+    bool is_full;    /* it has no free connection, which pg_rewind needs */
     uint64_t system; /* the identifier that initdb has given it */
     struct position end;
     struct promotion record;
@@ -37,8 +39,6 @@ struct database {
      */
     uint64_t heartbeat_epoch;
     uint64_t written_s; /* the time of the last heartbeat; 0 if that is not known */
-    bool is_paused; /* it receives WAL but does not replay it, as with a lower max_connections */
-    bool is_full;   /* it has no free connection, which pg_rewind needs */
 };
 
 /*! \brief Whether \p a is evidence of a later grant than that of \p b. */

@@ -110,7 +110,8 @@ def test_release_is_refused_during_an_outage_of_aws(scene):
 
 def test_commands_in_the_wrong_place_change_nothing(scene):
     assert "is active already" in scene.home.refusal("take-over", "--force")
-    assert "The cluster runs the database" in scene.home.refusal("discard")
+    done = scene.lab.exec(scene.home.active(), SCRIPT, "discard", check=False)
+    assert (done.returncode, "has the active database" in done.stderr) == (1, True)
     assert "The other region is active" in scene.far.refusal("take-over")
     assert "The other region is active" in scene.far.refusal("take-over", "--force")
     assert "This node is passive" in scene.far.refusal("resume", "--force")
