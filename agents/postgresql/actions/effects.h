@@ -125,7 +125,7 @@ struct effects {
     int (*read_claim)(struct node *n, struct claim *ret);
     int (*store_claim)(struct node *n, struct claim claim);
     bool (*is_present)(struct node *n, size_t member);      /* in this partition of Corosync */
-    bool (*is_down)(struct node *n, size_t member);         /* it was fenced or shut down */
+    bool (*is_down)(struct node *n, size_t member);         /* fenced, shut down or removed */
     int (*let_commit_alone)(struct node *n, bool is_alone); /* it takes effect some time later */
     int (*enforce_waiting)(struct node *n, size_t member);  /* afterwards commits really wait */
     int (*await_receipt)(struct node *n, size_t member);    /* of all that is flushed by now */

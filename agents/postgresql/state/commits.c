@@ -181,7 +181,12 @@ commits_is_down(struct node *n, size_t member)
         return false;
     }
     OCF_FREE const struct xml_node **states = xml_select_all(c.status, "node_state");
+    OCF_FREE const struct xml_node **nodes = xml_select_all(c.nodes, "node");
+    bool is_removed = true;
 
+    for (const struct xml_node **node = nodes; *node != nullptr; node++) {
+        is_removed = is_removed && strcasecmp(cib_attribute(*node, "uname"), n->names[member]) != 0;
+    }
     /* A replaced node may have left a second entry. From Pacemaker 2.1.7 on, `crmd` is a time. */
     for (const struct xml_node **state = states; *state != nullptr; state++) {
         if (strcasecmp(cib_attribute(*state, "uname"), n->names[member]) == 0) {
@@ -190,7 +195,7 @@ commits_is_down(struct node *n, size_t member)
                       (cib_is(*state, "crmd", "offline") || cib_is(*state, "crmd", "0"));
         }
     }
-    return n_all > 0 && n_down == n_all;
+    return n_all > 0 ? n_down == n_all : is_removed;
 }
 
 void

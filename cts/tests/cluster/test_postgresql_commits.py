@@ -405,6 +405,17 @@ def test_standby_is_not_promoted_after_a_dba_has_let_commits_go_on(
         assert cluster.check() == active
 
 
+def test_lone_database_returns_after_the_other_node_was_removed(agents: Path) -> None:
+    with running("pgremoved", 2, agents) as cluster:
+        lab, (active, standby) = cluster.lab, cluster.roles()
+        lab.stop_cluster(standby)
+        cluster.commit(active)
+        lab.exec(active, "crm_node", "--force", "--remove", standby)
+        lab.exec(active, "sh", "-ec", CRASH)
+        until(lambda: failures(lab), SETTLE_S, "the cluster to notice the crash", 0.5)
+        assert cluster.check() == active
+
+
 def wait_restored(lab: Lab, node: str, value: str) -> None:
     def is_shown() -> bool:
         findings = status.ask(lab, node, "check").findings
