@@ -8,7 +8,7 @@ from itertools import combinations
 
 import pytest
 from chaos.postgresql_cluster import draw_names
-from chaos.postgresql_story import ACTIVE, ALL_OFF, FROM_SNAPSHOT, MISTAKES, Kind, Step, draw
+from chaos.postgresql_story import ACTIVE, ALL_OFF, FROM_SNAPSHOT, Kind, Step, draw
 from lab.state import REPOSITORY
 
 SEEDS = range(1, 2001)
@@ -42,8 +42,8 @@ def test_stories_are_short_and_differ(stories: list[list[Step]]) -> None:
 
 
 def test_each_kind_and_each_node_is_drawn(stories: list[list[Step]], nodes: int) -> None:
-    expected = set(Kind) if nodes > 2 else set(Kind) - set(MISTAKES)
-    assert {step.kind for story in stories for step in story} == expected
+
+    assert {step.kind for story in stories for step in story} == set(Kind)
     assert {step.role for story in stories for step in story} == set(range(nodes))
 
 
