@@ -25,14 +25,17 @@
 #define REPLACED "pghost pgctl psql node_list master_ip stop_escalate stop_escalate_in_slave"
 
 /* It does by itself what these parameters ask for, but only with these values. */
-static const char *const implied[] = {
-    "tmpdir=/srv/postgresql-node",
-    "rep_mode=sync",
-    "repuser=replicator",
-    ("recovery_end_command=rm -f /srv/postgresql-state/replicated; "
-     "sync /srv/postgresql-state /srv/postgresql-node"),
-    ("primary_conninfo_opt=" CONNECTION),
-    ("primary_conninfo_opt=" CONNECTION " sslrootcert=/nonexistent sslcert=/nonexistent"),
+static const struct {
+    const char *name;
+    const char *value;
+} implied[] = {
+    {"tmpdir", "/srv/postgresql-node"},
+    {"rep_mode", "sync"},
+    {"repuser", "replicator"},
+    {"recovery_end_command",
+     "rm -f /srv/postgresql-state/replicated; sync /srv/postgresql-state /srv/postgresql-node"},
+    {"primary_conninfo_opt", CONNECTION},
+    {"primary_conninfo_opt", CONNECTION " sslrootcert=/nonexistent sslcert=/nonexistent"},
 };
 
 enum status
@@ -66,10 +69,9 @@ static bool
 has_equivalent(const struct xml_node *pair)
 {
     const char *name = cib_attribute(pair, "name");
-    const char *setting = pool_format("%s=%s", name, cib_attribute(pair, "value"));
 
     for (size_t i = 0; i < ARRAY_LEN(implied); i++) {
-        if (strcmp(setting, implied[i]) == 0) {
+        if (strcmp(name, implied[i].name) == 0 && cib_is(pair, "value", implied[i].value)) {
             return true;
         }
     }
