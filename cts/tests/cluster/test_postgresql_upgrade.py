@@ -2,6 +2,7 @@
 """A replicated database that an earlier version has set up is upgraded while a client writes."""
 
 import contextlib
+import re
 import time
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -16,7 +17,9 @@ from harness import (
     status,
     upgrading,
 )
+from harness.ec2 import Ec2
 from harness.lab_names import lab_name
+from harness.remote_database import WAIT_S, Site
 from harness.replicated_postgresql import (
     SETTLE_S,
     Writer,
@@ -30,7 +33,7 @@ from harness.replicated_postgresql import (
 )
 from harness.verbs import INCOMPLETE, REFUSED, Verbs
 from lab.handle import Lab
-from lab.state import until
+from lab.state import LabError, until
 
 pytestmark = pytest.mark.long
 
@@ -248,6 +251,27 @@ def test_what_cannot_be_converted_is_refused(agents: Path, tmp_path: Path) -> No
         assert wait_healthy(lab) == active
 
 
+def protected_node(*sites: Site) -> str | None:
+    """Return the active node if its standby can take over, and both copies follow it."""
+
+    def values(site: Site, name: str) -> list[str]:
+        shown = site.lab.exec(site.nodes[0], "attrd_updater", "-Q", "-A", "-n", name).stdout
+        return sorted(re.findall(r'value="([^" ]*)', shown))
+
+    streaming = "SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming'"
+    with contextlib.suppress(LabError):  # a node is booting
+        serving, passive = sorted(sites, key=lambda site: not site.active())
+        active = serving.active()
+        if (
+            active
+            and sql(serving.lab, active, streaming).strip() == "3"
+            and [score[:1] for score in values(serving, "master-db")] == ["1"] * 2
+            and values(passive, "aws-copy-db-copy") == ["following"] * 2
+        ):
+            return active
+    return None
+
+
 def test_regions_are_converted_one_after_the_other(agents: Path, tmp_path: Path) -> None:
     released = release.build(release.FIFTH) / "build"
     with remote_database.running(
@@ -258,16 +282,14 @@ def test_regions_are_converted_one_after_the_other(agents: Path, tmp_path: Path)
 
         def wait_well() -> str:
             """Wait until all four replicate, and the active one has each acknowledged row."""
-            for site in (home, far):
-                site.wait_well()
-            active = home.active() or far.active()
-            assert active
+            active = until(lambda: protected_node(home, far), WAIT_S, "four databases", 3)
             for writer in system.writers.values():
                 writer.wait_served_by(active)
                 assert writer.losses(active) == []
+            print(f"after {time.monotonic() - began:.0f} s, {active} is active and has all rows")
             return active
 
-        def convert(site: remote_database.Site) -> None:
+        def convert(site: Site) -> None:
             before = site.active(), start_times(lab, site.nodes)
             upgrading.begin_maintenance(lab, site.nodes[0])
             for node in site.nodes:
@@ -280,6 +302,12 @@ def test_regions_are_converted_one_after_the_other(agents: Path, tmp_path: Path)
             assert (site.active(), start_times(lab, site.nodes)) == before
             assert_nothing_is_left(lab, site.nodes)
 
+        # The IAM policy of 0.4.0 does not let the nodes do this.
+        for site in (home, far):
+            cloud = Ec2(lab, site.region)
+            for node in site.nodes:
+                cloud.set_check(lab.topology.member(node).enis[0].id, on=False)
+        lab.exec(home.nodes[0], "crm_resource", "--cleanup")
         wait_well()
         convert(far)
         # This copy brings the postgresql.conf of the old version.
@@ -291,10 +319,11 @@ def test_regions_are_converted_one_after_the_other(agents: Path, tmp_path: Path)
         with until_it_boots(lab, first):
             lab.kill(first)
         assert wait_well() in set(home.nodes) - {first}
-        for node in (*far.nodes, *set(home.nodes) - {first}):
-            operator.reboot(node)
+        for nodes in (far.nodes, set(home.nodes) - {first}):
+            operator.reboot(*nodes)
             wait_well()
         home.run("release")
-        far.take_over("no-region-active")
+        far.findings("no-region-active")
+        far.run_on_either("take-over")
         assert wait_well() in far.nodes
         assert remote_database.promoted_twice(lab, began) == []
