@@ -2,6 +2,7 @@
 """A replicated database that an earlier version has set up is upgraded while a client writes."""
 
 import contextlib
+import json
 import re
 import time
 from collections.abc import Iterator
@@ -17,7 +18,7 @@ from harness import (
     status,
     upgrading,
 )
-from harness.ec2 import Ec2
+from harness.aws_daemon import allow
 from harness.lab_names import lab_name
 from harness.remote_database import WAIT_S, Site
 from harness.replicated_postgresql import (
@@ -34,6 +35,7 @@ from harness.replicated_postgresql import (
 from harness.verbs import INCOMPLETE, REFUSED, Verbs
 from lab.handle import Lab
 from lab.state import LabError, until
+from lab.topology import REGION
 
 pytestmark = pytest.mark.long
 
@@ -302,11 +304,11 @@ def test_regions_are_converted_one_after_the_other(agents: Path, tmp_path: Path)
             assert (site.active(), start_times(lab, site.nodes)) == before
             assert_nothing_is_left(lab, site.nodes)
 
-        # The IAM policy of 0.4.0 does not let the nodes do this.
-        for site in (home, far):
-            cloud = Ec2(lab, site.region)
-            for node in site.nodes:
-                cloud.set_check(lab.topology.member(node).enis[0].id, on=False)
+        # The IAM policy of 0.4.0 lacks the instances for this action; see docs/operate/changes.md.
+        policy = json.dumps(allow("ec2:ModifyNetworkInterfaceAttribute"))
+        for role in lab.control.aws(REGION, "iam", "ListRoles")["Roles"]:
+            named = {"RoleName": role["RoleName"], "PolicyName": "instances"}
+            lab.control.aws(REGION, "iam", "PutRolePolicy", PolicyDocument=policy, **named)
         lab.exec(home.nodes[0], "crm_resource", "--cleanup")
         wait_well()
         convert(far)
