@@ -310,6 +310,7 @@ def test_regions_are_converted_one_after_the_other(agents: Path, tmp_path: Path)
             named = {"RoleName": role["RoleName"], "PolicyName": "instances"}
             lab.control.aws(REGION, "iam", "PutRolePolicy", PolicyDocument=policy, **named)
         lab.exec(home.nodes[0], "crm_resource", "--cleanup")
+        system.writers[home.region].wait_write()
         wait_well()
         convert(far)
         # This copy brings the postgresql.conf of the old version.
