@@ -56,7 +56,8 @@ def install(lab: Lab, package: Path, node: str) -> None:
 
 def begin_maintenance(lab: Lab, node: str) -> None:
     lab.exec(node, "crm_attribute", "--name", "maintenance-mode", "--update", "true")
-    lab.exec(node, "crm_resource", "--wait")
+    # After a degraded monitor, this never sees the cluster come to rest.
+    lab.exec(node, "crm_resource", "--wait", "--timeout=20s", check=False)
 
 
 def announce_packages(lab: Lab, node: str) -> None:

@@ -103,6 +103,14 @@ examine(struct host *h, const struct cib *c)
 
 /* --- the same state for the new agent --- */
 
+static bool
+have_actions_ended(struct host *h)
+{
+    return xml_select(cluster_cib(h)->status,
+                      "node_state[@join='member']//lrm_resource[@id='db' or @id='db-copy']"
+                      "/lrm_rsc_op[@op-status=-1][@interval=0]") == nullptr;
+}
+
 /* No agent may act on converted files, even if the operator ends maintenance mode too early. */
 static void
 hold_clones(struct host *h, const struct cib *c)
@@ -118,7 +126,10 @@ hold_clones(struct host *h, const struct cib *c)
                         "</meta_attributes></clone>",
                         id, id, id));
     }
-    cluster_settle(h);
+    /* After a degraded monitor, this never sees a cluster in maintenance mode come to rest. */
+    (void)TRY_RUN(h, "crm_resource", "--wait", "--timeout=10s");
+    await(h, have_actions_ended,
+          TEXT("The former agent is still busy", "以前のエージェントの処理が終わりません"));
 }
 
 /*
