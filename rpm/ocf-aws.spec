@@ -71,7 +71,8 @@ Requires:       %{name}%{?_isa} = %{version}-%{release}
 %description postgresql
 The resource agent ocf:aws:postgresql runs a PostgreSQL database on a
 replicated disk, or with streaming replication as a promotable clone.
-It is a package of its own because it needs libpq.
+This package also has the commands and checks that ocf-aws runs for any
+PostgreSQL. It is a package of its own because it needs libpq.
 
 %prep
 %autosetup
@@ -92,7 +93,12 @@ agents/ocf-aws/upgrade/write-preinst rpm %{buildroot} >preinst
 
 %pre -f preinst
 
+%pre postgresql -f preinst
+
 %post
+# Until `ocf-aws upgrade`, Corosync of two nodes runs a program that is now in ocf-aws-postgresql. It must start without.
+former=%{_sysconfdir}/systemd/system/corosync.service.d/postgresql.conf
+[ ! -f "$former" ] || sed -i 's,^ExecStartPre=\(/usr/libexec/ocf-aws/postgresql \),ExecStartPre=-\1,' "$former"
 # The package has a drop-in for pacemaker.service. A reload restarts nothing.
 if [ -d /run/systemd/system ]; then
     systemctl --system daemon-reload || :
@@ -127,11 +133,13 @@ fi
 %dir %{_datadir}/bash-completion/completions
 %{_datadir}/bash-completion/completions/ocf-aws
 %exclude %{_prefix}/lib/ocf/resource.d/aws/postgresql
+%exclude %{_prefix}/libexec/%{name}/postgresql
 %exclude %{_mandir}/man7/ocf_aws_postgresql.7*
 %exclude %{_mandir}/ja/man7/ocf_aws_postgresql.7*
 
 %files postgresql
 %{_prefix}/lib/ocf/resource.d/aws/postgresql
+%{_prefix}/libexec/%{name}/postgresql
 %{_mandir}/man7/ocf_aws_postgresql.7*
 %lang(ja) %{_mandir}/ja/man7/ocf_aws_postgresql.7*
 

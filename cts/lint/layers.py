@@ -15,6 +15,7 @@ from lint.csource import Finding, code_of, is_c, line_at
 # may include. An agent may include all layers and its own folder, but no other agent's.
 LAYERS = {
     "base": (),
+    "replication": ("base",),
     "aws": ("base",),
     "cluster": ("aws",),
     "findings": ("cluster",),
@@ -38,10 +39,12 @@ ROOMS: dict[PurePosixPath, dict[str, tuple[str, ...]]] = {
     },
     PurePosixPath("agents/postgresql"): {
         "rules": (),
-        "decide": ("rules",),
         "actions": ("rules",),
         "server": ("rules",),
         "state": ("actions", "server"),
+        "regions": ("state",),
+        "checks": ("server",),
+        "commands": ("regions", "checks"),
     },
 }
 
@@ -89,7 +92,9 @@ def _may_include(folder: PurePosixPath) -> set[str] | None:
     if folder in ROOMS:
         return {"", *LAYERS, *ROOMS[folder]}
     if rooms := ROOMS.get(folder.parent):
-        return {*LAYERS, *_below(rooms, folder.name)} if folder.name in rooms else None
+        # A folder with a main() of its own also uses the files of its agent.
+        above = {""} if folder.name == "commands" else set()
+        return {*LAYERS, *above, *_below(rooms, folder.name)} if folder.name in rooms else None
     return {"", *LAYERS} if folder.parts[0] == "agents" and len(folder.parts) > 1 else None
 
 

@@ -23,6 +23,7 @@ struct work {
     const char *other_nodes; /* that have steps of their own */
     bool has_own_steps;      /* on the files of this node */
     bool awaits_others;      /* the CIB's steps come after a step of another node */
+    bool ends_maintenance;   /* also if the operator has set it */
 };
 
 static const struct outdated *
@@ -64,6 +65,7 @@ plan(struct operation *op, struct xml_document *patch, struct work *ret)
         if (conversions[x->kind].edit != nullptr) {
             STEP(conversions[x->kind].edit(op, x, patch));
             ret->resources = pool_add_word(ret->resources, resource_id(x->resource));
+            ret->ends_maintenance = ret->ends_maintenance || conversions[x->kind].ends_maintenance;
         } else if (is_own(op, x)) {
             ret->has_own_steps = true;
         } else {
@@ -215,12 +217,15 @@ take_early_steps(struct operation *op, const char *agreed)
         if (conversions[x->kind].is_early && is_own(op, x) &&
             strstr(agreed, describe(op, x)) != nullptr) {
             const char *obstacle = find_obstacle(op);
+            const bool had_changed = op->has_changed;
 
             if (obstacle != nullptr) {
                 return operation_give_up(op, obstacle);
             }
             STEP(operation_begin(op, TEXT(op, "converting the files of this node",
                                           "このノードのファイルを変換しています")));
+            /* The step may still refuse, and says when it begins its changes. */
+            op->has_changed = had_changed;
             STEP(conversions[x->kind].apply(op, x));
         }
     }
@@ -248,7 +253,7 @@ convert(struct operation *op, const char *agreed, struct work *ret)
     if (ret->resources[0] != '\0' && obstacle == nullptr && !ret->awaits_others) {
         STEP(operation_begin(op, TEXT(op, "converting the configuration, in maintenance mode",
                                       "メンテナンスモードで設定を変換しています")));
-        STEP(maintenance_change(op, patch, ret->resources));
+        STEP(maintenance_change(op, patch, ret->resources, ret->ends_maintenance));
     }
     if (ret->has_own_steps) {
         STEP(operation_begin(op, TEXT(op, "converting the files of this node",

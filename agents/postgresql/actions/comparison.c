@@ -75,6 +75,35 @@ can_reopen(const struct node *n, const struct server_view *view, const struct da
            (p->state == RECORD_MISSING || is_own(n, p));
 }
 
+/*
+ * One of two nodes that was alone gives that up when it sees all of its data on the other one. Only
+ * then is the other one promoted, so this one cannot take itself for the last active one later.
+ */
+static int
+review_claim(struct node *n, const struct server_view *view, struct comparison *c)
+{
+    const struct member *other = &c->reports[1 - n->self].member;
+    const struct position end = recorded_end(c->data.end, &c->data.record);
+    /* The original volume of a restored node has the commits that followed the snapshot. */
+    const bool is_covered = view->role != SERVER_ORPHANED && c->volumes == VOLUMES_OWN &&
+                            !other->is_restored && position_exists(end) &&
+                            includes(member_end(other), end);
+    struct claim claim = {};
+
+    TRY(DO(n, read_claim, &claim));
+    c->reports[n->self].member.was_alone = !claim.is_replicated && !is_covered;
+    return claim.is_replicated || !is_covered
+               ? 0
+               : DO(n, store_claim, (struct claim){.is_replicated = true});
+}
+
+/* The cluster erases the copy of a node that leaves it, and a restore needs a reboot. */
+static bool
+is_sure(const struct node *n, const struct server_view *view, const struct memory *m)
+{
+    return pair_is_vouched(m, view) || (m->has_own_copy && m->unfollowed == n->self);
+}
+
 int
 comparison_prepare(struct node *n, const struct server_view *view, struct comparison *c)
 {
@@ -84,7 +113,12 @@ comparison_prepare(struct node *n, const struct server_view *view, struct compar
     TRY(DO(n, review_volumes, &c->volumes));
     record_review(n, &c->data, CLUSTER_ROLE_UNKNOWN, c->reports, n->n);
     *own = (struct report){
+        .run = pair_run(n, view),
         .member = {.record = c->data.record, .is_restored = c->volumes != VOLUMES_OWN}};
+    if (is_pair(n)) {
+        TRY(review_claim(n, view, c));
+        own->member.is_sure = is_sure(n, view, &c->memory);
+    }
     /*
      * A primary that has crashed usually has records that nobody was told about. The standbys need
      * not wait for its recovery, or for room on its volume, if they can prove without it that they
@@ -109,6 +143,7 @@ comparison_enter(struct node *n, const struct server_view *view, struct comparis
 {
     TRY(DO(n, detach));
     TRY(DO(n, read_reports, ret->reports));
+    TRY(is_pair(n) ? DO(n, recall, &ret->memory) : 0);
     TRY(comparison_prepare(n, view, ret));
     TRY(DO(n, report, &ret->reports[n->self]));
     /* Of several nodes that report at once, at least the last one sees all reports. */
@@ -183,7 +218,7 @@ comparison_judge(const struct node *n, const struct comparison *c, size_t member
                                                             : "it is still replaying its WAL");
         return j;
     }
-    switch (may_promote(&m, member, forced)) {
+    switch ((is_pair(n) ? pair_may_promote : may_promote)(&m, member, forced)) {
     case PROMOTE_YES:
         j.is_allowed = true;
         return j;
@@ -196,6 +231,10 @@ comparison_judge(const struct node *n, const struct comparison *c, size_t member
         break;
     case PROMOTE_NO_LOST:
         reason = "all databases lack acknowledged commits";
+        break;
+    case PROMOTE_NO_ALONE:
+        (void)snprintf(j.reason, sizeof(j.reason), "%s was active alone", n->names[1 - member]);
+        advice = "if it is not promoted, run on the node whose data is to be kept";
         break;
     case PROMOTE_NO_STRAY:
         reason = "it was promoted outside the cluster";
@@ -211,8 +250,10 @@ comparison_judge(const struct node *n, const struct comparison *c, size_t member
     if (reason != nullptr) {
         (void)snprintf(j.reason, sizeof(j.reason), "%s", reason);
     }
-    (void)snprintf(j.advice, sizeof(j.advice), "; %s: ocf-aws resume %s --force", advice,
-                   n->resource);
+    j.is_resumable = is_pair(n) && pair_may_resume(&m, member);
+    (void)snprintf(j.advice, sizeof(j.advice), "; %s: ocf-aws resume %s%s",
+                   j.is_resumable ? "this database was active last; to go on with it, run" : advice,
+                   n->resource, j.is_resumable ? "" : " --force");
     return j;
 }
 

@@ -18,6 +18,7 @@
 struct report {
     bool is_active;
     bool is_ready;        /* it has little to replay */
+    uint64_t run;         /* of its server, on two nodes */
     struct member member; /* without `had`; it has an end only while it can receive nothing */
 };
 
@@ -25,10 +26,12 @@ struct report {
 struct memory {
     uint64_t serial; /* of two memories, the later one has the higher */
     struct position latest;
-    size_t unfollowed;
+    size_t unfollowed; /* of two nodes, the promoted one even after the other has followed */
     struct position had[NODES_MAX];
     size_t forced; /* the member that the operator has accepted with `forced_end`, or NO_MEMBER */
     struct position forced_end;
+    uint64_t vouched_run; /* of the standby of two, which has all commits while it lasts */
+    bool has_own_copy;    /* this node has got it, and has not left the cluster since */
 };
 
 enum repair_state { REPAIR_NONE, REPAIR_RUNNING, REPAIR_FAILED };
@@ -37,10 +40,17 @@ enum repair_state { REPAIR_NONE, REPAIR_RUNNING, REPAIR_FAILED };
 struct notes {
     bool is_resting;   /* the instance is started, and its server is down on purpose */
     bool is_announced; /* its report says that it is active */
-    size_t source;     /* the member to which it may connect, or NO_MEMBER */
+    bool is_offered;   /* the score that it has written last is positive */
+    bool has_told;     /* it has written the memory within the last few minutes */
+    uint64_t reported_run;
+    size_t source; /* the member to which it may connect, or NO_MEMBER */
     uint32_t source_timeline;
     enum repair_state repair; /* a failure is forgotten after a while */
     const char *repair_error;
+    /* Of the active one of two nodes. */
+    bool commits_alone;
+    bool is_vouching;
+    uint64_t link; /* the connection of the standby that has had its turn */
 };
 
 enum score { SCORE_NONE, SCORE_BARRED, SCORE_STANDBY, SCORE_ACTIVE };
@@ -56,6 +66,27 @@ struct node {
     struct err *e;
 };
 
+static inline bool
+is_pair(const struct node *n)
+{
+    return n->n == 2;
+}
+
+/*! \brief Return the run for a report. Three nodes tell none. */
+static inline uint64_t
+pair_run(const struct node *n, const struct server_view *view)
+{
+    return is_pair(n) ? view->run : RUN_UNKNOWN;
+}
+
+/*! \brief Whether the active node has vouched for this run. Only the own copy outlasts that node.
+ */
+static inline bool
+pair_is_vouched(const struct memory *m, const struct server_view *view)
+{
+    return run_is_alive(view->run) && m->has_own_copy && m->vouched_run == view->run;
+}
+
 struct effects {
     /* --- facts --- */
     int (*look)(struct node *n, struct server_view *ret); /* fails if the server hangs */
@@ -65,8 +96,8 @@ struct effects {
     int (*read_reports)(struct node *n, struct report ret[NODES_MAX]);
     int (*recall)(struct node *n, struct memory *ret);
     int (*ask)(struct node *n, size_t member, struct position own_end, struct source_view *ret);
-    bool (*receives_soon)(struct node *n, struct position wanted);
-    bool (*is_offered)(struct node *n);  /* its score is positive */
+    bool (*receives_soon)(struct node *n, struct position wanted); /* this standby, or all others */
+    bool (*is_offered)(struct node *n);                            /* its score is positive */
     bool (*is_unusable)(struct node *n); /* a rewind or a copy has not finished */
     bool (*may_change)(struct node *n);  /* false in a monitor of an unmanaged resource */
     struct notes (*read_notes)(struct node *n);
@@ -78,7 +109,7 @@ struct effects {
     int (*shut_down)(struct node *n);
     int (*keep_closed)(struct node *n); /* whoever starts the server gets a standby */
     int (*admit)(struct node *n, size_t member, uint32_t timeline);
-    int (*detach)(struct node *n); /* afterwards it receives nothing */
+    int (*detach)(struct node *n); /* afterwards it receives nothing, and commits would wait */
 
     /* --- the disk --- */
     int (*store_record)(struct node *n, const struct promotion *p);
@@ -89,6 +120,18 @@ struct effects {
     int (*save_wal)(struct node *n, size_t member, struct position from, struct position to);
     int (*save_data)(struct node *n, size_t member, struct position from);
     int (*rewind)(struct node *n, size_t member);
+
+    /* --- two nodes --- */
+    int (*read_claim)(struct node *n, struct claim *ret);
+    int (*store_claim)(struct node *n, struct claim claim);
+    bool (*is_present)(struct node *n, size_t member);      /* in this partition of Corosync */
+    bool (*is_down)(struct node *n, size_t member);         /* fenced, shut down or removed */
+    int (*let_commit_alone)(struct node *n, bool is_alone); /* it takes effect some time later */
+    int (*enforce_waiting)(struct node *n, size_t member);  /* afterwards commits really wait */
+    int (*await_receipt)(struct node *n, size_t member);    /* of all that is flushed by now */
+    int (*begin_vouching)(struct node *n); /* runs pair_vouch() in the background */
+    int (*end_vouching)(struct node *n);
+    void (*note_link)(struct node *n, uint64_t link); /* forget_written() erases it */
 
     /* --- notes and attributes; a value that has not changed is not written again --- */
     int (*note_resting)(struct node *n, bool is_resting);

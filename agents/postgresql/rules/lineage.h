@@ -2,8 +2,8 @@
 #ifndef OCF_AWS_LINEAGE_H
 #define OCF_AWS_LINEAGE_H
 
+#include "replication/regions.h"
 #include "rules/promotion.h"
-#include "rules/regions.h"
 
 /*
  * Compares the databases of two regions by their lineages, the lists of their grants. Timelines
@@ -26,6 +26,8 @@ enum database_role {
 
 struct database {
     enum database_role role;
+    bool is_paused;  /* it receives WAL but does not replay it, as with a lower max_connections */
+    bool is_full;    /* it has no free connection, which pg_rewind needs */
     uint64_t system; /* the identifier that initdb has given it */
     struct position end;
     struct promotion record;

@@ -74,9 +74,9 @@ owner_leave(const bool *has_entered)
 int
 owner_run(const struct server *s, const char *const argv[], struct buf *output, struct err *e)
 {
-    const char *all[ARGUMENTS_MAX] = {
-        "setpriv", PATH("--reuid=%u", s->uid), PATH("--regid=%u", s->gid), "--keep-groups", "env",
-        "LC_ALL=C"};
+    const char *all[ARGUMENTS_MAX] = {"setpriv", PATH("--reuid=%u", s->uid),
+                                      PATH("--regid=%u", s->gid), "--keep-groups"};
+    OCF_FREE const char **environment = program_environment("LC_ALL=C");
     OCF_BUF struct buf ignored = BUF_INIT(OUTPUT_MAX);
     size_t n = 0;
 
@@ -87,7 +87,7 @@ owner_run(const struct server *s, const char *const argv[], struct buf *output, 
         all[n++] = argv[i];
     }
     output = output == nullptr ? &ignored : output;
-    int rc = program_run(all, nullptr, s->deadline, output, e);
+    int rc = program_run(all, environment, s->deadline, output, e);
 
     if (rc > 0) {
         /* The cause comes last. */
@@ -185,6 +185,22 @@ file_overwrite(const struct server *s, const char *path, const char *text, struc
 
     TRY(write_whole(path, O_CREAT, text, e));
     return is_new ? sync_parent(s, path, e) : 0;
+}
+
+int
+file_append(const struct server *s, const char *path, const char *text, struct err *e)
+{
+    AS_OWNER(s);
+
+    TRY(write_whole(path, O_CREAT | O_APPEND, text, e));
+    return sync_parent(s, path, e);
+}
+
+int
+root_file_replace(const char *path, const char *text, struct err *e)
+{
+    TRY(file_replace(&(struct server){.user = "root"}, path, text, e));
+    return chmod(path, 0644) < 0 ? file_error("write", path, e) : 0;
 }
 
 int

@@ -5,6 +5,7 @@
 #include "base/parse.h"
 #include "base/program.h"
 #include "base/text.h"
+#include "server/former.h"
 #include "server/life.h"
 #include "server/look.h"
 #include "server/sql.h"
@@ -21,6 +22,7 @@
 #define LABEL            "# source: "
 #define INCLUDED         "ocf_aws.includes_source"
 #define DETACHED         INCLUDED " = on\nprimary_conninfo = ''\n"
+#define ALONE            DETACHED "synchronous_standby_names = ''\n"
 
 /* pg_rewind skips a name like this one. */
 #define SPARE_DIRECTORY "pg_wal/pgsql_tmp_spare"
@@ -179,6 +181,18 @@ replica_renew_password(const struct replica *r, const char *address, struct err 
 }
 
 int
+replica_withdraw_password(const struct replica *r, struct err *e)
+{
+    return file_remove(r->server, PASSWORD_FILE(r->server), e);
+}
+
+void
+replica_admitted_conninfo(const struct replica *r, const char *address, struct buf *ret)
+{
+    add_conninfo(r, address, PASSWORD_FILE(r->server), ret);
+}
+
+int
 replica_admit(const struct replica *r, const char *address, const char *label, struct err *e)
 {
     const struct server *s = r->server;
@@ -188,7 +202,7 @@ replica_admit(const struct replica *r, const char *address, const char *label, s
     TRY(replica_renew_password(r, address, e));
     /* A source that has become a standby would pass on a timeline that was never compared. */
     buf_addf(&text, LABEL "%s\nprimary_conninfo = '", label);
-    add_conninfo(r, address, PASSWORD_FILE(s), &text);
+    replica_admitted_conninfo(r, address, &text);
     buf_addf(&text,
              " application_name=%s target_session_attrs=primary tcp_user_timeout=2000 "
              "keepalives_idle=1 keepalives_interval=1'\n",
@@ -214,7 +228,9 @@ replica_detach(const struct replica *r, struct err *e)
     const struct server *s = r->server;
     OCF_PROCESSES struct processes all = {};
 
-    TRY(file_remove(s, PASSWORD_FILE(s), e));
+    TRY(replica_withdraw_password(r, e));
+    /* If this fails, the next start names the missing file. */
+    (void)!former_drop_includes(s, r->directory, nullptr);
     TRY(set_source(s, DETACHED, e));
     if (postmaster_find(s).state == POSTMASTER_ABSENT) {
         return 0;
@@ -231,6 +247,27 @@ replica_detach(const struct replica *r, struct err *e)
         }
     }
     return 0;
+}
+
+int
+replica_keep_source(const struct replica *r, const char *setting, struct err *e)
+{
+    return set_source(r->server, setting, e);
+}
+
+int
+replica_let_commit_alone(const struct replica *r, bool is_alone, struct err *e)
+{
+    return set_source(r->server, is_alone ? ALONE : DETACHED, e);
+}
+
+bool
+replica_commits_alone(const struct replica *r)
+{
+    OCF_BUF struct buf text = BUF_INIT(SMALL_FILE_MAX);
+
+    return file_read(r->server, SOURCE_FILE(r->server), &text, nullptr) == 0 &&
+           strcmp(buf_str(&text), ALONE) == 0;
 }
 
 /* --- start and promotion --- */
@@ -251,12 +288,10 @@ name_wrong_setting(const char *output, struct err *e)
 }
 
 int
-replica_start(const struct replica *r, struct err *e)
+replica_check_settings(const struct replica *r, struct err *e)
 {
     const struct server *s = r->server;
     OCF_BUF struct buf source = BUF_INIT(SMALL_FILE_MAX);
-    struct server brief = *s;
-    struct err why = {};
 
     if (OWNER_RUN(s, &source, e, PATH("%s/postgres", s->programs), "-C", "primary_conninfo", "-D",
                   s->data) < 0) {
@@ -272,6 +307,17 @@ replica_start(const struct replica *r, struct err *e)
         (void)err_add_detail(e, "include_if_exists '%s'", SOURCE_FILE(s));
         return err_advise(e, "run: ocf-aws repair SERVICE");
     }
+    return 0;
+}
+
+int
+replica_start(const struct replica *r, struct err *e)
+{
+    const struct server *s = r->server;
+    struct server brief = *s;
+    struct err why = {};
+
+    TRY(replica_check_settings(r, e));
     TRY(data_set_for_standby(s, true, e));
     TRY(server_launch(s, (const char *const[]){nullptr}, e));
     brief.deadline = deadline_cap(s->deadline, SHORT_RECOVERY_MS);

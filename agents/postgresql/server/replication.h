@@ -19,6 +19,8 @@ struct replica {
     const struct server *server;
     const char *name;
     const char *directory; /* of the files that belong to this node, and that no copy brings */
+    const char *state_directory; /* of those that only two nodes and two regions have */
+    bool has_far_source; /* a trial of a rewind would fetch the WAL of another region twice */
 };
 
 /*! \brief Append a connection string for the role of replication. */
@@ -39,15 +41,33 @@ int replica_compare_records(const struct replica *r, const char *address, const 
 int replica_admit(const struct replica *r, const char *address, const char *label,
                   struct err *e) OCF_MUST_CHECK;
 
+/*! \brief Let a standby keep the line with primary_conninfo that an earlier version has given it.
+ */
+int replica_keep_source(const struct replica *r, const char *setting, struct err *e) OCF_MUST_CHECK;
+
+/*! \brief Append a connection string that works only between the next two functions. */
+void replica_admitted_conninfo(const struct replica *r, const char *address, struct buf *ret);
+
 /*! \brief Give an admitted standby the present password of its node. */
 int replica_renew_password(const struct replica *r, const char *address,
                            struct err *e) OCF_MUST_CHECK;
+
+/*! \brief Take that password away. A connection that exists goes on. */
+int replica_withdraw_password(const struct replica *r, struct err *e) OCF_MUST_CHECK;
 
 /*! \brief Append the label of the last admission, unless the standby was detached since. */
 void replica_source(const struct replica *r, struct buf *ret);
 
 /*! \brief End the standby's connection, and keep it from making another. */
 int replica_detach(const struct replica *r, struct err *e) OCF_MUST_CHECK;
+
+/*! \brief Let a detached server commit without a standby, or end that. It outlasts no reboot. */
+int replica_let_commit_alone(const struct replica *r, bool is_alone, struct err *e) OCF_MUST_CHECK;
+
+bool replica_commits_alone(const struct replica *r);
+
+/*! \brief Fail unless a detached server takes its source and its waiting from the agent. */
+int replica_check_settings(const struct replica *r, struct err *e) OCF_MUST_CHECK;
 
 /*! \brief Start a detached standby, and give a short recovery the time to end. */
 int replica_start(const struct replica *r, struct err *e) OCF_MUST_CHECK;

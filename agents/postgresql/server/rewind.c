@@ -28,6 +28,13 @@ replica_is_unusable(const struct replica *r)
     return file_exists(r->server, REWINDING(r));
 }
 
+int
+replica_set_unusable(const struct replica *r, bool is_unusable, struct err *e)
+{
+    return is_unusable ? file_overwrite(r->server, REWINDING(r), "", e)
+                       : file_remove(r->server, REWINDING(r), e);
+}
+
 /* --- copies --- */
 
 /* The parent of the data may belong to root, so only root can remove or rename a copy. */
@@ -276,7 +283,8 @@ replica_rewind(const struct replica *r, const char *address, struct err *e)
     const char *source = PATH("--source-server=%s dbname=postgres", buf_str(&conninfo));
 
     /* A failure of the trial leaves the data usable. */
-    TRY(OWNER_RUN(&s, nullptr, e, program, "-D", s.data, source, "--dry-run"));
+    TRY(r->has_far_source ? 0
+                          : OWNER_RUN(&s, nullptr, e, program, "-D", s.data, source, "--dry-run"));
     s.deadline.cancel_fd = -1;
     TRY(file_overwrite(&s, REWINDING(r), "", e));
     int rc = OWNER_RUN(&s, &output, e, program, "-D", s.data, source);

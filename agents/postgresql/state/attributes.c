@@ -2,6 +2,7 @@
 #include "state/attributes.h"
 
 #include "base/config_file.h"
+#include "base/parse.h"
 #include "base/text.h"
 #include "cluster/cib.h"
 #include "cluster/node_attribute.h"
@@ -19,10 +20,14 @@
 #define WROTE_MEMORY  "wrote-memory"
 #define WROTE_SCORE   "wrote-score"
 #define WROTE_WAITING "wrote-waiting"
+#define WROTE_LINK    "wrote-for-link"
+#define WROTE_TIME    "wrote-memory-at"
 #define DAEMON        "wrote-to"
 
 constexpr int CONFIRM_MS = 10000;
 constexpr int CONFIRM_PAUSE_MS = 5;
+/* A restore that changes no id is noticed if its snapshot is older than this. */
+constexpr int TOLD_MS = 300000;
 
 static struct deadline
 deadline_of(const struct node *n)
@@ -140,7 +145,11 @@ attributes_report(struct node *n, const struct report *r)
     TRY(write_own(n, WROTE_STATE, STATE(n), buf_str(&text), true));
     struct reading reading = {.node = n, .reports = w->reports, .awaited = buf_str(&text)};
 
-    while (r != nullptr && position_exists(r->member.end) && !w->has_fresh_reports) {
+    /* The active one of two nodes would vouch for an earlier run if it saw the connection first. */
+    const bool is_awaited =
+        r != nullptr && (position_exists(r->member.end) || (run_is_alive(r->run) && !r->is_active));
+
+    while (is_awaited && !w->has_fresh_reports) {
         TRY(read_reports(&reading));
         w->has_fresh_reports = reading.n_awaited > 0;
         if (!w->has_fresh_reports && pause_or_give_up(n, d, STATE(n)) < 0) {
@@ -151,28 +160,56 @@ attributes_report(struct node *n, const struct report *r)
     return 0;
 }
 
-bool
-attributes_is_announced(struct node *n)
+static struct report
+last_report(struct node *n)
 {
     OCF_BUF struct buf last = BUF_INIT(NODE_DATA_MAX);
     struct world *w = world_of(n);
-    struct report r;
+    struct report r = {};
 
-    return ocf_entry_get(w->ctx, WROTE_STATE, &last) &&
-           report_parse(buf_str(&last), &w->memory, &r) && r.is_active;
+    if (ocf_entry_get(w->ctx, WROTE_STATE, &last)) {
+        (void)!report_parse(buf_str(&last), &w->memory, &r);
+    }
+    return r;
+}
+
+void
+attributes_look(struct node *n, struct notes *ret)
+{
+    OCF_BUF struct buf score = BUF_INIT(NODE_ATTRIBUTE_MAX);
+    OCF_BUF struct buf link = BUF_INIT(NODE_ATTRIBUTE_MAX);
+    const struct ocf_ctx *ctx = world_of(n)->ctx;
+    const struct report r = last_report(n);
+    uint64_t told_ms = 0;
+
+    ret->is_announced = r.is_active;
+    ret->reported_run = r.run;
+    ret->has_told = ocf_time_since(ctx, WROTE_TIME, &told_ms) && told_ms < TOLD_MS;
+    ret->is_offered = ocf_entry_get(ctx, WROTE_SCORE, &score) && cib_score(buf_str(&score)) > 0;
+    if (ocf_entry_get(ctx, WROTE_LINK, &link)) {
+        (void)!parse_number(buf_str(&link), &ret->link);
+    }
+}
+
+void
+attributes_note_link(struct node *n, uint64_t link)
+{
+    note_written(n, WROTE_LINK, NUMBER(link));
 }
 
 /* --- the memory --- */
 
 static void
-take_memory(void *arg, const char *, const char *value)
+take_memory(void *arg, const char *node, const char *value)
 {
     struct reading *r = arg;
     struct memory m;
 
-    if (memory_parse(r->node, value, &world_of(r->node)->memory, &m) &&
-        m.serial > r->memory->serial) {
-        *r->memory = m;
+    if (memory_parse(r->node, value, &world_of(r->node)->memory, &m)) {
+        m.has_own_copy = member_named(r->node, node) == r->node->self;
+        if (m.serial > r->memory->serial || (m.serial == r->memory->serial && m.has_own_copy)) {
+            *r->memory = m;
+        }
     }
     r->n_awaited += strcmp(value, r->awaited) == 0;
 }
@@ -185,11 +222,18 @@ read_memory(struct reading *r)
     return node_attribute_each(MEMORY(r->node), deadline_of(r->node), take_memory, r, r->node->e);
 }
 
+static void
+forget_memory(const struct node *n)
+{
+    ocf_entry_drop(world_of(n)->ctx, WROTE_TIME);
+    ocf_entry_drop(world_of(n)->ctx, WROTE_MEMORY);
+}
+
 /* While a node is active, no other one writes the memory. */
 static bool
 recall_own(struct node *n, struct buf *ret)
 {
-    return attributes_is_announced(n) && ocf_entry_get(world_of(n)->ctx, WROTE_MEMORY, ret);
+    return last_report(n).is_active && ocf_entry_get(world_of(n)->ctx, WROTE_MEMORY, ret);
 }
 
 int
@@ -204,8 +248,9 @@ attributes_recall(struct node *n, struct memory *ret)
 }
 
 /*
- * Pacemaker deletes the attributes of a node that leaves, so each other node gets a copy. A
- * promotion also replaces this node's copy, which may have a consent of the operator.
+ * Pacemaker deletes the attributes of a node that leaves, so each other node gets a copy. An
+ * awaited write also replaces this node's copy, which may have a consent of the operator. That
+ * comes last, so that no other node sees it before its own.
  */
 int
 attributes_remember(struct node *n, const struct memory *m, bool is_awaited)
@@ -222,11 +267,11 @@ attributes_remember(struct node *n, const struct memory *m, bool is_awaited)
     next.serial++;
     buf_done(&text);
     memory_format(n, &next, &text);
-    ocf_entry_drop(world_of(n)->ctx, WROTE_MEMORY);
+    forget_memory(n);
     for (size_t i = 0; i < n->n; i++) {
-        TRY(i == n->self && !is_awaited ? 0
-                                        : write_attribute(n, i, MEMORY(n), buf_str(&text), true));
+        TRY(i == n->self ? 0 : write_attribute(n, i, MEMORY(n), buf_str(&text), true));
     }
+    TRY(is_awaited ? write_attribute(n, n->self, MEMORY(n), buf_str(&text), true) : 0);
     struct reading reading = {.node = n, .memory = &next, .awaited = buf_str(&text)};
 
     while (is_awaited) {
@@ -235,6 +280,7 @@ attributes_remember(struct node *n, const struct memory *m, bool is_awaited)
         TRY(is_awaited ? pause_or_give_up(n, d, MEMORY(n)) : 0);
     }
     note_written(n, WROTE_MEMORY, buf_str(&text));
+    ocf_time_note(world_of(n)->ctx, WROTE_TIME);
     return 0;
 }
 
@@ -284,8 +330,9 @@ attributes_forget_written(struct node *n)
 {
     attributes_forget_score(n);
     ocf_entry_drop(world_of(n)->ctx, WROTE_STATE);
-    ocf_entry_drop(world_of(n)->ctx, WROTE_MEMORY);
+    forget_memory(n);
     ocf_entry_drop(world_of(n)->ctx, WROTE_WAITING);
+    ocf_entry_drop(world_of(n)->ctx, WROTE_LINK);
 }
 
 static bool

@@ -6,6 +6,7 @@
 #include "server/rewind.h"
 #include "server/volumes.h"
 #include "state/attributes.h"
+#include "state/commits.h"
 #include "state/published.h"
 #include "state/repair.h"
 
@@ -142,14 +143,34 @@ ask(struct node *n, size_t member, struct position own_end, struct source_view *
 }
 
 static bool
+has_received(const struct node *n, const struct server_view *view, struct position wanted)
+{
+    if (view->is_streaming) {
+        return !is_later(wanted, view->received);
+    }
+    for (size_t i = 0; i < n->n; i++) {
+        if (i != n->self && (view->standbys[i].timeline != wanted.timeline ||
+                             view->links[i].flushed_lsn < wanted.lsn)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool
 receives_soon(struct node *n, struct position wanted)
 {
     const struct deadline d = deadline_cap(world_of(n)->server.deadline, RECEIPT_MS);
     struct server_view view = {};
 
     wanted.origin = nullptr;
-    while (look(n, &view) == 0 && view.is_streaming) {
-        if (!is_later(wanted, view.received)) {
+    /* The monitor of a primary has just looked, and usually needs no second connection. */
+    if (world_of(n)->look.view.role == SERVER_PRIMARY &&
+        has_received(n, &world_of(n)->look.view, wanted)) {
+        return true;
+    }
+    while (look(n, &view) == 0 && (view.is_streaming || view.role == SERVER_PRIMARY)) {
+        if (has_received(n, &view, wanted)) {
             return true;
         }
         if (deadline_sleep(d, RECEIPT_PAUSE_MS) < 0) {
@@ -178,7 +199,6 @@ read_notes(struct node *n)
     OCF_BUF struct buf label = BUF_INIT(LINE_LEN);
     OCF_FREE char *resting = ocf_key(w->ctx, RESTING);
     struct notes notes = {.is_resting = state_has(&w->ctx->cache, resting, nullptr) > 0,
-                          .is_announced = attributes_is_announced(n),
                           .source = NO_MEMBER};
     uint64_t timeline = 0;
 
@@ -190,6 +210,8 @@ read_notes(struct node *n)
         notes.source = member_named(n, source);
         notes.source_timeline = (uint32_t)timeline;
     }
+    attributes_look(n, &notes);
+    commits_look(n, &notes);
     repair_look(n, &notes);
     return notes;
 }
@@ -216,6 +238,8 @@ start_primary(struct node *n)
 {
     const struct server *s = &world_of(n)->server;
 
+    /* With the node.conf of an old snapshot, its commits would never wait. */
+    TRY(replica_check_settings(&world_of(n)->replica, n->e));
     TRY(data_set_for_standby(s, false, n->e));
     TRY(server_launch(s, (const char *const[]){nullptr}, n->e));
     return server_await(s, nullptr, n->e);
@@ -382,6 +406,16 @@ const struct effects real_effects = {
     .save_wal = save_wal,
     .save_data = save_data,
     .rewind = rewind_data,
+    .read_claim = commits_read_claim,
+    .store_claim = commits_store_claim,
+    .is_present = commits_is_present,
+    .is_down = commits_is_down,
+    .let_commit_alone = commits_let_alone,
+    .enforce_waiting = commits_enforce_waiting,
+    .await_receipt = commits_await_receipt,
+    .begin_vouching = commits_begin_vouching,
+    .end_vouching = commits_end_vouching,
+    .note_link = attributes_note_link,
     .note_resting = note_resting,
     .report = attributes_report,
     .remember = attributes_remember,

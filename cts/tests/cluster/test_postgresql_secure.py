@@ -1,11 +1,13 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Databases of 0.3.0 get notes from `ocf-aws check`, and the manual's commands remove them."""
 
+from pathlib import Path
+
 import pytest
 from harness import postgresql_version, release, status
 from harness.lab_names import lab_name
 from harness.manual import commands, run, run_by_prompt
-from harness.postgresql_alone import Node, inside
+from harness.postgresql_alone import Node
 from harness.postgresql_two_nodes import switch_over
 from harness.replicated_postgresql import (
     SCRIPT,
@@ -38,17 +40,18 @@ def wait_for_notes(lab, *wanted):
 
 @pytest.mark.parametrize("count", [2, 3])
 def test_replicated_database_is_secured_under_a_writer(agents, tmp_path, count):
-    """Three nodes convert their files as they do when a removed service is set up again."""
-    released = release.build(release.FOURTH) / "build/libexec/postgresql"
+    """The nodes convert their files as they do after the restore of an old volume."""
+    programs, installed = release.build(release.FOURTH) / "build/libexec", Path(SCRIPT).parent
+    released = f"mount --bind {programs} {installed}; trap 'umount -l {installed}' EXIT; {SCRIPT}"
     with three_zones(lab_name(f"pgsecure{count}"), count, agents=agents) as lab:
         first, *others = nodes = [Node(lab, name) for name in lab.topology.nodes]
         for node in nodes:
             configure(lab, node.name)
-            node.sh(f"mount --bind {released} {SCRIPT}; {SCRIPT} prepare; umount {SCRIPT}")
+            node.sh(f"{released} prepare")
         create_table(lab, "n1")
         first.sh(f"{released} hand-over")
-        for node in nodes if count == 3 else ():
-            node.sh(inside("convert_files"))
+        for node in nodes:
+            assert "are converted" in node.sh(f"{SCRIPT} repair")
         load(lab)
         # The check would fail if it trusted the search_path.
         first.sh("""pg psql -h /tmp template1 -c 'CREATE TABLE public.pg_hba_file_rules ();

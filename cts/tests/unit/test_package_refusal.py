@@ -6,6 +6,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
+from harness import release
 from lab.state import REPOSITORY
 
 WRITE = REPOSITORY / "agents/ocf-aws/upgrade/write-preinst"
@@ -154,8 +155,30 @@ def test_database_of_paf_counts_although_its_agent_stays(node, bindir, order, is
     constraint = f'<constraints><rsc_order id="{order}" first="db" then="db"/></constraints>'
     node.save(cib(paf, maintenance).replace("<constraints/>", constraint))
     said = node.install("2").stderr
-    assert ("replaces PAF" in said) == (is_ours and maintenance == "false")
+    assert ("replaces the agent that db still" in said) == (is_ours and maintenance == "false")
     assert (node.root / AGENT).exists() == ("ocf-aws-postgresql on all nodes" in said)
+
+
+@pytest.mark.parametrize("of_disk", [False, True])
+def test_copy_of_a_database_counts_although_its_agent_stays(node, of_disk):
+    copy = (
+        '<primitive id="db-copy" class="ocf" provider="ocf-aws" type="remote-copy">{}</primitive>'
+    )
+    node.save(cib(copy.format(pair("instance", "mirror", "db") * of_disk)))
+    assert ("that db-copy still uses" in node.install("2").stderr) != of_disk
+    assert (node.root / AGENT).exists() != of_disk
+
+
+@pytest.mark.parametrize("maintenance", ["true", "false"])
+def test_second_package_does_not_take_the_program_of_a_managed_database(node, debs, maintenance):
+    """Its first installation runs the script of ocf-aws, which may be unpacked only afterwards."""
+    write(node.root / "usr/libexec/ocf-aws/postgresql")
+    node.save(cib(old(), maintenance))
+    places = {"DPKG_ROOT": node.root, "DPKG_ADMINDIR": node.root / "var/lib/dpkg"}
+    done = run(debs / "2/DEBIAN/preinst", "install", **places)
+    assert (
+        (done.returncode != 0) == (f"removes /{AGENT}" in done.stderr) == (maintenance == "false")
+    )
 
 
 @pytest.mark.parametrize(
@@ -163,7 +186,7 @@ def test_database_of_paf_counts_although_its_agent_stays(node, bindir, order, is
 )
 def test_package_of_the_agent_for_postgresql_is_named_for_a_database(node, agent, is_named):
     node.save(cib(other(f"/{HOOK}", agent=agent)))
-    assert ("this package and ocf-aws-postgresql on all" in node.install("2").stderr) == is_named
+    assert ("ocf-aws and ocf-aws-postgresql on all" in node.install("2").stderr) == is_named
 
 
 @pytest.mark.parametrize(
@@ -176,6 +199,15 @@ def test_agent_for_postgresql_is_not_removed_from_a_cluster(tmp_path, argument, 
     script = REPOSITORY / "debian/ocf-aws-postgresql.prerm"
     done = run(script, argument, CIB_file=tmp_path / "cib")
     assert (done.returncode != 0, "with one command" in done.stderr) == (is_refused, is_refused)
+
+
+def test_corosync_does_not_depend_on_the_program_that_has_moved(tmp_path):
+    drop_in = tmp_path / "etc/systemd/system/corosync.service.d/postgresql.conf"
+    write(drop_in, release.file(release.FIFTH, "agents/postgresql/hooks/postgresql-rejoin.conf"))
+    for _ in range(2):
+        done = run(REPOSITORY / "debian/ocf-aws.postinst", "configure", DPKG_ROOT=tmp_path)
+        assert done.returncode == 0, done.stderr
+    assert "\nExecStartPre=-/usr/libexec/ocf-aws/postgresql rejoin\n" in drop_in.read_text()
 
 
 def test_node_without_a_cluster_is_upgraded(node):
