@@ -35,7 +35,8 @@ PARTS = {
 PYTEST = [sys.executable, "-m", "pytest"]
 # The first process compiles the tests for all others.
 WITH_BYTECODE = os.environ | {"PYTHONDONTWRITEBYTECODE": ""}
-UNIT_TEST_TIMEOUT_S = 300
+# Each model of PostgreSQL needs over a minute of a processor, which it shares with the labs.
+UNIT_TEST_TIMEOUT_S = 1200
 # cmocka prints the name of a failed test twice: at once and at the end.
 _FAILED = re.compile(r"^\[  (?:FAILED|ERROR)  ?\] ([A-Za-z]\w*)$", re.MULTILINE)
 # The line of skip_because() in common/tests/harness.h, and the next one of cmocka.
