@@ -272,37 +272,6 @@ watch_active_of_two(struct node *n, const struct server_view *view)
     return DO(n, review_volumes, &volumes);
 }
 
-/*
- * Each write of the memory starts programs, and puts lines into the logs of all nodes. It can wait
- * while all three nodes have what any standby has replayed, because a restore removes only one
- * copy.
- */
-static bool
-can_memory_wait(struct node *n, const struct membership *m, const struct memory *told)
-{
-    bool is_same = DO(n, read_notes).has_told && told->unfollowed == NO_MEMBER;
-
-    for (size_t i = 0; i < n->n; i++) {
-        is_same = is_same && told->had[i].timeline == m->latest.timeline &&
-                  (i == n->self || m->members[i].end.timeline == m->latest.timeline);
-    }
-    return is_same && DO(n, receives_soon, m->latest);
-}
-
-/* The file has what the memory was spared. */
-static int
-recall_with_confirmed(struct node *n, struct memory *ret)
-{
-    struct position confirmed = {};
-
-    TRY(DO(n, recall, ret));
-    if (DO(n, read_notes).has_told && DO(n, read_confirmed, &confirmed) == 0 &&
-        confirmed.timeline == ret->latest.timeline && confirmed.lsn > ret->latest.lsn) {
-        ret->latest.lsn = confirmed.lsn;
-    }
-    return 0;
-}
-
 static int
 watch_active(struct node *n, const struct server_view *view)
 {
@@ -311,7 +280,7 @@ watch_active(struct node *n, const struct server_view *view)
     bool is_known_timeline = false;
 
     TRY(offer(n, SCORE_ACTIVE));
-    TRY(recall_with_confirmed(n, &c.memory));
+    TRY(DO(n, recall, &c.memory));
     for (size_t i = 0; i < n->n; i++) {
         c.reports[i].member.end = view->standbys[i];
         is_known_timeline |= position_exists(view->standbys[i]) &&
@@ -322,12 +291,13 @@ watch_active(struct node *n, const struct server_view *view)
     struct membership m = comparison_members(n, &c, members);
 
     if (remember_standbys(&m, n->self) || view->waits_for_none) {
-        const bool can_wait = !view->waits_for_none && can_memory_wait(n, &m, &c.memory);
-
-        /* If a DBA lets commits go on alone, no promotion is possible without this node. */
-        m.unfollowed = view->waits_for_none ? n->self : m.unfollowed;
+        /* While a DBA lets commits go on alone, only this node is known to have them. */
+        if (view->waits_for_none) {
+            m.unfollowed = n->self;
+            m.latest = view->flushed;
+        }
         comparison_keep(&m, &c.memory);
-        TRY(can_wait ? 0 : DO(n, remember, &c.memory, false));
+        TRY(DO(n, remember, &c.memory, false));
         TRY(DO(n, store_confirmed, m.latest));
     }
     return DO(n, review_volumes, &c.volumes);

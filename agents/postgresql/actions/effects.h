@@ -41,7 +41,6 @@ struct notes {
     bool is_resting;   /* the instance is started, and its server is down on purpose */
     bool is_announced; /* its report says that it is active */
     bool is_offered;   /* the score that it has written last is positive */
-    bool has_told;     /* it has written the memory within the last few minutes */
     uint64_t reported_run;
     size_t source; /* the member to which it may connect, or NO_MEMBER */
     uint32_t source_timeline;
@@ -96,8 +95,8 @@ struct effects {
     int (*read_reports)(struct node *n, struct report ret[NODES_MAX]);
     int (*recall)(struct node *n, struct memory *ret);
     int (*ask)(struct node *n, size_t member, struct position own_end, struct source_view *ret);
-    bool (*receives_soon)(struct node *n, struct position wanted); /* this standby, or all others */
-    bool (*is_offered)(struct node *n);                            /* its score is positive */
+    bool (*receives_soon)(struct node *n, struct position wanted);
+    bool (*is_offered)(struct node *n);  /* its score is positive */
     bool (*is_unusable)(struct node *n); /* a rewind or a copy has not finished */
     bool (*may_change)(struct node *n);  /* false in a monitor of an unmanaged resource */
     struct notes (*read_notes)(struct node *n);

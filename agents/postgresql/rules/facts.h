@@ -45,7 +45,7 @@ struct server_view {
     struct position standbys[NODES_MAX];
     struct sender links[NODES_MAX];
     bool waits_for_none; /* synchronous_standby_names is empty */
-    uint64_t flushed_lsn;
+    struct position flushed; /* without its ancestry */
 };
 
 enum data_state {

@@ -105,7 +105,7 @@ take_rows(const struct server *s, const struct rows *rows, const char *const nam
             ret->received = at;
         } else if (strcmp(rows_get(rows, row, KIND), "primary") == 0) {
             ret->role = SERVER_PRIMARY;
-            ret->flushed_lsn = at.lsn;
+            ret->flushed = at;
             ret->waits_for_none = rows_get(rows, row, IS_AWAITED)[0] == 'f';
             take_standbys(s, rows, (struct position){.timeline = at.timeline}, names, n_names, ret);
         } else {

@@ -21,13 +21,10 @@
 #define WROTE_SCORE   "wrote-score"
 #define WROTE_WAITING "wrote-waiting"
 #define WROTE_LINK    "wrote-for-link"
-#define WROTE_TIME    "wrote-memory-at"
 #define DAEMON        "wrote-to"
 
 constexpr int CONFIRM_MS = 10000;
 constexpr int CONFIRM_PAUSE_MS = 5;
-/* A restore that changes no id is noticed if its snapshot is older than this. */
-constexpr int TOLD_MS = 300000;
 
 static struct deadline
 deadline_of(const struct node *n)
@@ -180,11 +177,9 @@ attributes_look(struct node *n, struct notes *ret)
     OCF_BUF struct buf link = BUF_INIT(NODE_ATTRIBUTE_MAX);
     const struct ocf_ctx *ctx = world_of(n)->ctx;
     const struct report r = last_report(n);
-    uint64_t told_ms = 0;
 
     ret->is_announced = r.is_active;
     ret->reported_run = r.run;
-    ret->has_told = ocf_time_since(ctx, WROTE_TIME, &told_ms) && told_ms < TOLD_MS;
     ret->is_offered = ocf_entry_get(ctx, WROTE_SCORE, &score) && cib_score(buf_str(&score)) > 0;
     if (ocf_entry_get(ctx, WROTE_LINK, &link)) {
         (void)!parse_number(buf_str(&link), &ret->link);
@@ -220,13 +215,6 @@ read_memory(struct reading *r)
     *r->memory = (struct memory){.unfollowed = NO_MEMBER, .forced = NO_MEMBER};
     r->n_awaited = 0;
     return node_attribute_each(MEMORY(r->node), deadline_of(r->node), take_memory, r, r->node->e);
-}
-
-static void
-forget_memory(const struct node *n)
-{
-    ocf_entry_drop(world_of(n)->ctx, WROTE_TIME);
-    ocf_entry_drop(world_of(n)->ctx, WROTE_MEMORY);
 }
 
 /* While a node is active, no other one writes the memory. */
@@ -267,7 +255,7 @@ attributes_remember(struct node *n, const struct memory *m, bool is_awaited)
     next.serial++;
     buf_done(&text);
     memory_format(n, &next, &text);
-    forget_memory(n);
+    ocf_entry_drop(world_of(n)->ctx, WROTE_MEMORY);
     for (size_t i = 0; i < n->n; i++) {
         TRY(i == n->self ? 0 : write_attribute(n, i, MEMORY(n), buf_str(&text), true));
     }
@@ -280,7 +268,6 @@ attributes_remember(struct node *n, const struct memory *m, bool is_awaited)
         TRY(is_awaited ? pause_or_give_up(n, d, MEMORY(n)) : 0);
     }
     note_written(n, WROTE_MEMORY, buf_str(&text));
-    ocf_time_note(world_of(n)->ctx, WROTE_TIME);
     return 0;
 }
 
@@ -330,7 +317,7 @@ attributes_forget_written(struct node *n)
 {
     attributes_forget_score(n);
     ocf_entry_drop(world_of(n)->ctx, WROTE_STATE);
-    forget_memory(n);
+    ocf_entry_drop(world_of(n)->ctx, WROTE_MEMORY);
     ocf_entry_drop(world_of(n)->ctx, WROTE_WAITING);
     ocf_entry_drop(world_of(n)->ctx, WROTE_LINK);
 }

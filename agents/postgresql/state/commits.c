@@ -115,7 +115,7 @@ commits_await_receipt(struct node *n, size_t member)
     struct sender link = {};
 
     TRY(read_link(n, member, &link));
-    const uint64_t wanted_lsn = w->look.view.flushed_lsn;
+    const uint64_t wanted_lsn = w->look.view.flushed.lsn;
 
     for (uint64_t pause_ms = PAUSE_MS; link.flushed_lsn < wanted_lsn; pause_ms += PAUSE_MS) {
         if (deadline_sleep(w->server.deadline, pause_ms) < 0) {

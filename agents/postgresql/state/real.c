@@ -143,34 +143,14 @@ ask(struct node *n, size_t member, struct position own_end, struct source_view *
 }
 
 static bool
-has_received(const struct node *n, const struct server_view *view, struct position wanted)
-{
-    if (view->is_streaming) {
-        return !is_later(wanted, view->received);
-    }
-    for (size_t i = 0; i < n->n; i++) {
-        if (i != n->self && (view->standbys[i].timeline != wanted.timeline ||
-                             view->links[i].flushed_lsn < wanted.lsn)) {
-            return false;
-        }
-    }
-    return true;
-}
-
-static bool
 receives_soon(struct node *n, struct position wanted)
 {
     const struct deadline d = deadline_cap(world_of(n)->server.deadline, RECEIPT_MS);
     struct server_view view = {};
 
     wanted.origin = nullptr;
-    /* The monitor of a primary has just looked, and usually needs no second connection. */
-    if (world_of(n)->look.view.role == SERVER_PRIMARY &&
-        has_received(n, &world_of(n)->look.view, wanted)) {
-        return true;
-    }
-    while (look(n, &view) == 0 && (view.is_streaming || view.role == SERVER_PRIMARY)) {
-        if (has_received(n, &view, wanted)) {
+    while (look(n, &view) == 0 && view.is_streaming) {
+        if (!is_later(wanted, view.received)) {
             return true;
         }
         if (deadline_sleep(d, RECEIPT_PAUSE_MS) < 0) {

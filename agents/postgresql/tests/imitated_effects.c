@@ -206,18 +206,8 @@ ask(struct node *n, size_t member, struct position own_end, struct source_view *
 static bool
 receives_soon(struct node *n, struct position wanted)
 {
-    const bool is_primary = machine_of(n)->run.server == SERVER_PRIMARY;
-    bool has_all = effect_reach(n, __func__) == 0;
-
-    for (size_t i = 0; i < n->n; i++) {
-        const struct machine *m = &cluster_of(n)->nodes[i];
-
-        if (is_primary ? i != n->self : i == n->self) {
-            has_all &= m->run.is_connected && (!is_primary || m->run.source == n->self) &&
-                       !is_later(from_place(to_place(wanted)), bare_end(m));
-        }
-    }
-    return has_all;
+    return effect_reach(n, __func__) == 0 && machine_of(n)->run.is_connected &&
+           !is_later(from_place(to_place(wanted)), bare_end(machine_of(n)));
 }
 
 static bool
@@ -246,7 +236,6 @@ read_notes(struct node *n)
     return (struct notes){.is_resting = r->is_resting,
                           .is_announced = r->is_announced,
                           .is_offered = r->has_noted_score && r->noted_score >= SCORE_STANDBY,
-                          .has_told = r->noted_memory.serial != 0,
                           .reported_run = r->noted_run,
                           .source = from_byte(r->source),
                           .source_timeline = r->source_timeline,

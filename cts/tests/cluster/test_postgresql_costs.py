@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""What a database on three nodes is spared: needless work in a monitor, and in a planned move."""
+"""What a database on three nodes does before a planned move, so that clients need not wait for it."""
 
 import time
 from collections.abc import Iterator
@@ -30,27 +30,6 @@ def cluster(agents: Path, tmp_path_factory: pytest.TempPathFactory) -> Iterator[
     record = tmp_path_factory.mktemp("costs") / "client.jsonl"
     with written_cluster(lab_name("pgcosts"), 3, record, agents=agents) as made:
         yield made
-
-
-def monitor_writes_memory(lab: Lab, active: str) -> bool:
-    """Wait for one whole monitor of the active database, which records what the client has written."""
-
-    def confirmed() -> str:
-        return lab.exec(active, "cat", "/srv/postgresql-node/confirmed", check=False).stdout
-
-    began = time.monotonic()
-    for _ in range(2):
-        before = confirmed()
-        until(lambda before=before: confirmed() != before, SETTLE_S, "a monitor", 1)
-    return any(t > began for t, _node in history.messages(lab, "Setting db-memory"))
-
-
-def test_monitor_under_writes_is_silent_until_a_standby_lags(cluster: Cluster) -> None:
-    lab, _writer = cluster
-    active = wait_healthy(lab)
-    until(lambda: not monitor_writes_memory(lab, active), SETTLE_S, "a silent monitor")
-    with stalled(lab, next(node for node in lab.topology.nodes if node != active)):
-        assert monitor_writes_memory(lab, active)
 
 
 @pytest.mark.parametrize("place", ["active node", "standby"])
