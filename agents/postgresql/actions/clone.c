@@ -107,9 +107,12 @@ remember_own_promotion(struct node *n, struct comparison *c, bool keeps_timeline
 static int
 open_for_writing(struct node *n, const struct server_view *view, struct comparison *c)
 {
-    /* After --force, an absent node may have more of this timeline, or a later promotion. */
+    struct member members[NODES_MAX];
+    const struct membership m = comparison_members(n, c, members);
     const bool is_forced = c->memory.forced == n->self;
-    const bool reopens = can_reopen(n, view, &c->data) && !is_forced;
+    /* After --force, an absent node may have more of this timeline, or a later promotion. */
+    const bool gives_up = is_forced && !(is_pair(n) && pair_may_resume(&m, n->self));
+    const bool reopens = can_reopen(n, view, &c->data) && !gives_up;
     /* A primary that only goes on with its timeline is still covered by its record. */
     const struct promotion record =
         reopens ? record_reviewed(n, &c->data, CLUSTER_ROLE_ACTIVE, c->reports, n->n)

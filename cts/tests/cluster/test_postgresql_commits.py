@@ -212,6 +212,18 @@ class TestTwoNodes:
         assert two.check() == active
         lab.exec(active, "sh", "-ec", f"pcs node unstandby {standby}; crm_resource --cleanup")
 
+    def test_resumed_database_keeps_its_unlogged_tables(self, two: Cluster) -> None:
+        lab, (active, standby) = two.lab, two.roles()
+        two.patch(standby)
+        sql(lab, active, "CREATE UNLOGGED TABLE carts AS SELECT 7")
+        for change in (lab.stop_cluster, lab.start_cluster):
+            for node in (standby, active):
+                change(node)
+        wait_reason(lab, active, "was active last")
+        lab.exec(active, "ocf-aws", "resume", "db", timeout_s=SETTLE_S)
+        assert sql(lab, two.check(), "TABLE carts; DROP TABLE carts") == "7\n"
+        lab.exec(active, "pcs", "node", "unstandby", standby)
+
     def test_restored_data_is_saved_before_a_rewind(self, two: Cluster) -> None:
         lab, (active, standby) = two.lab, two.roles()
         with stalled(lab, standby):
