@@ -298,6 +298,7 @@ params_apply(struct ocf_ctx *ctx, struct world *w, struct node *n, struct err *e
         .deadline = ctx->deadline};
     TRY(read_all_nodes(p, w, n, e));
     w->replica = (struct replica){.server = &w->server,
+                                  .resource = ctx->instance,
                                   .name = n->n > 0 && n->self != NO_MEMBER ? n->names[n->self] : "",
                                   .directory = p->node_directory,
                                   .state_directory = p->state_directory};

@@ -22,6 +22,7 @@ subject_describe(struct subject *db, struct deadline d)
         .deadline = d};
     db->replica = (struct replica){
         .server = &db->server,
+        .resource = db->id,
         .name = db->node,
         .directory = PARAMETER(db, "node_directory", "/srv/postgresql-node"),
         .state_directory = PARAMETER(db, "state_directory", "/srv/postgresql-state")};

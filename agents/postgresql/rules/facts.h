@@ -44,7 +44,7 @@ struct server_view {
     /* Of a primary: what the standby of each member has replayed of its timeline. */
     struct position standbys[NODES_MAX];
     struct sender links[NODES_MAX];
-    bool waits_for_none; /* synchronous_standby_names is empty */
+    bool waits_for_none;     /* synchronous_standby_names is empty */
     struct position flushed; /* without its ancestry */
 };
 

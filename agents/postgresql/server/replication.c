@@ -299,13 +299,13 @@ replica_check_settings(const struct replica *r, struct err *e)
     }
     if (strchr(buf_str(&source), '=') != nullptr || strstr(buf_str(&source), "://") != nullptr) {
         (void)err_set(e, ERR_CONFLICT, "the settings have primary_conninfo");
-        return err_advise(e, "remove it, or run: ocf-aws repair SERVICE");
+        return err_advise(e, "remove it, or run: ocf-aws repair %s", r->resource);
     }
     if (OWNER_RUN(s, nullptr, e, PATH("%s/postgres", s->programs), "-C", INCLUDED, "-D", s->data) <
         0) {
         (void)err_set(e, ERR_CONFLICT, "the settings lack an include");
         (void)err_add_detail(e, "include_if_exists '%s'", SOURCE_FILE(s));
-        return err_advise(e, "run: ocf-aws repair SERVICE");
+        return err_advise(e, "run: ocf-aws repair %s", r->resource);
     }
     return 0;
 }

@@ -17,6 +17,7 @@
 /* The server of this node, as one of several. */
 struct replica {
     const struct server *server;
+    const char *resource; /* for advice; ocf-aws takes it for its service */
     const char *name;
     const char *directory; /* of the files that belong to this node, and that no copy brings */
     const char *state_directory; /* of those that only two nodes and two regions have */

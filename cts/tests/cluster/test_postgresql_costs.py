@@ -1,24 +1,19 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """What a database on three nodes does before a planned move, so that clients need not wait for it."""
 
-import time
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 from harness.lab_names import lab_name
 from harness.replicated_postgresql import (
-    SETTLE_S,
     Writer,
     sql,
-    stalled,
     wait_healthy,
     written_cluster,
 )
 from harness.verbs import Verbs
-from lab import history
 from lab.handle import Lab
-from lab.state import until
 
 pytestmark = pytest.mark.long
 
