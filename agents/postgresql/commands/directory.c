@@ -208,5 +208,5 @@ directory_restore_labels(struct host *h)
 void
 directory_sync_set_up(struct host *h)
 {
-    RUN(h, "sync", "--file-system", h->data, OWN_DIRECTORY, "/etc");
+    RUN(h, "sync", "--file-system", h->data, OWN_DIRECTORY, "/etc", "/etc/ocf-aws");
 }
