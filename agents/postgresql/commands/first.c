@@ -81,16 +81,22 @@ add_cluster_settings(struct host *h)
     must(h, file_append(h->server, IN_DATA(h, "postgresql.conf"), text, &h->e));
 }
 
-/* The logging collector would write the reason of a failure to another file. */
+/*
+ * Until the hand-over, the operator may go back to the original of an import. So the copy runs none
+ * of its subscriptions and jobs, and keeps the WAL that it would add to its archive. The logging
+ * collector would write the reason of a failure to another file.
+ */
 static void
-start_database(struct host *h, const char *setting, const char *another)
+start_database(struct host *h, const char *setting)
 {
+    const char *const *options =
+        ARGV("--max_worker_processes=0", "--max_logical_replication_workers=0",
+             "--archive_command=", "--archive_library=", "--logging_collector=off", setting);
     struct server s = *h->server;
 
     s.log = START_LOG;
     must(h, file_replace(&s, START_LOG, "", &h->e));
-    if (server_launch(&s, ARGV("--logging_collector=off", setting, another), &h->e) < 0 ||
-        server_await(&s, nullptr, &h->e) < 0) {
+    if (server_launch(&s, options, &h->e) < 0 || server_await(&s, nullptr, &h->e) < 0) {
         FAIL_PLAIN("%s%s", owner_text(h, START_LOG), h->e.text);
     }
 }
@@ -124,7 +130,7 @@ first_build(struct host *h)
     add_cluster_settings(h);
     access_set_up(h, rules);
     /* No standby may connect yet, because the next attempt would erase what it has copied. */
-    start_database(h, "--listen_addresses=", "--archive_mode=off");
+    start_database(h, "--listen_addresses=");
     if (is_imported) {
         import_describe(h);
     }
@@ -165,7 +171,7 @@ first_start(struct host *h)
     if (!first_awaits_copies(h)) {
         stop_database(h);
         must(h, data_set_for_standby(h->server, false, &h->e));
-        start_database(h, "--" AWAITS_COPIES "=on", nullptr);
+        start_database(h, "--" AWAITS_COPIES "=on");
     }
 }
 
