@@ -20,7 +20,10 @@
 #define UNCHANGED(english, japanese, ...)                                                          \
     FAIL("The data is unchanged, because " english, japanese __VA_OPT__(, ) __VA_ARGS__)
 
-/* The data directory comes first. The sizes allow for some growth, and for the WAL of the copy. */
+/*
+ * The data directory comes first. The sizes allow for some growth, and for the WAL of the copy.
+ * Each file is opened, because the copy would fail at one that belongs to root.
+ */
 static const char sizes_query[] =
     "WITH RECURSIVE place(id, location, version) AS ("
     "  SELECT oid, pg_tablespace_location(oid), format('PG_%s_%s',"
@@ -36,6 +39,8 @@ static const char sizes_query[] =
     "  FROM file, pg_ls_dir(CASE WHEN file.isdir THEN path END, true, false) name,"
     "    pg_stat_file(path || '/' || name, true) entry"
     "  WHERE name NOT IN ('pg_wal', 'pg_tblspc', 'pgsql_tmp', 'lost+found')"
+    "    AND CASE WHEN entry.isdir OR entry.size = 0 THEN true"
+    "      ELSE pg_read_binary_file(path || '/' || name, 0, 0, true) IS NOT NULL END"
     ") SELECT ceil(sum(size) * 1.1), id, location, version FROM place JOIN file USING (id) "
     "GROUP BY id, location, version ORDER BY id";
 
@@ -372,7 +377,8 @@ copy_in_place(struct host *h, const char *address, void (*retire)(struct host *h
     retire(h, false);
     must(h, replica_set_unusable(h->replica, true, &h->e));
     directory_erase_tablespaces(h, h->data);
-    RUN_AS_OWNER(h, "find", pool_format("%s/", h->data), "-xdev", "-mindepth", "1", "-delete");
+    /* Some files may belong to root. find follows no link below the directory. */
+    RUN(h, "find", pool_format("%s/", h->data), "-xdev", "-mindepth", "1", "-delete");
     fetch(h, &o, h->data);
     retire(h, true);
     adopt(h, &o);

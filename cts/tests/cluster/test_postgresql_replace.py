@@ -104,8 +104,19 @@ def test_obstacle_is_found_before_any_change(node, change, message):
     ids=["mount point", "link"],
 )
 def test_directory_that_cannot_be_renamed_is_filled_in_place(node, change):
-    node.sh(f"{change}; touch {DATA}/mine; {REPLACE}; test ! -e {DATA}/mine")
+    node.sh(f"{change}; mkdir {DATA}/of-root; touch {DATA}/of-root/file")
+    node.sh(f"{REPLACE}; test ! -e {DATA}/of-root")
     assert_replaced(node)
+
+
+def test_file_that_the_source_cannot_read_is_found_before_any_change(node, source):
+    before = node.sh(f"mount -o remount,size=110M {VOLUME}; {DIGEST}")
+    source.sh("install -m 600 /srv/postgresql/postgresql.conf /srv/postgresql/saved.conf")
+    try:
+        assert "saved.conf" in node.refusal(REPLACE)
+    finally:
+        source.sh("rm /srv/postgresql/saved.conf")
+    assert node.sh(DIGEST) == before
 
 
 def test_program_erases_nothing_unasked(node, source):
