@@ -104,6 +104,8 @@ if [ -d /run/systemd/system ]; then
     systemctl --system daemon-reload || :
     # `ocf-aws upgrade` on another node learns the version by this, also in maintenance mode.
     timeout 10 attrd_updater --private --name aws-version --update "$(ocf-aws --version)" >/dev/null 2>&1 || :
+    # A database whose agent is gone must not be managed before its conversion. No cluster may be running.
+    ocf-aws hold-former-database >/dev/null 2>&1 || :
 fi
 
 %post postgresql -f debian/ocf-aws-postgresql.postinst

@@ -70,6 +70,27 @@ known_postgresql_is_former(const struct cib *c, const struct xml_node *resource)
            strcmp(resource_agent(c, resource, "provider"), "ocf-aws") == 0;
 }
 
+int
+known_postgresql_hold(const struct cib *c, struct deadline d, struct err *e)
+{
+    OCF_FREE const struct xml_node **clones =
+        xml_select_all(c->resources, "clone[primitive/@id='db' or primitive/@id='db-copy']");
+
+    for (const struct xml_node **clone = clones; *clone != nullptr; clone++) {
+        const char *id = cib_attribute(*clone, "id");
+        OCF_BUF struct buf text = BUF_INIT(CIB_OUTPUT_MAX);
+
+        BUF_CAT(
+            &text, "<clone id='", id, "'><meta_attributes id='", id,
+            "-convert' score='INFINITY'><nvpair id='", id,
+            "-convert-maintenance' name='maintenance' value='true'/></meta_attributes></clone>");
+        TRY(cib_ask(
+            (const char *const[]){"cibadmin", "--modify", "--xml-text", buf_str(&text), nullptr}, d,
+            nullptr, e));
+    }
+    return 0;
+}
+
 bool
 known_postgresql_is_pair(const struct cib *c, const struct xml_node *resource)
 {

@@ -59,6 +59,10 @@ enum postgresql_agent known_postgresql_agent(const struct cib *c, const struct x
 /*! \brief Whether a primitive has that wrapper. It is gone, and `ocf-aws upgrade` replaces it. */
 bool known_postgresql_is_former(const struct cib *c, const struct xml_node *resource);
 
+/*! \brief Keep the clones of db and db-copy in maintenance until `ocf-aws upgrade` converts them.
+ */
+int known_postgresql_hold(const struct cib *c, struct deadline d, struct err *e) OCF_MUST_CHECK;
+
 /*! \brief Whether ocf:aws:postgresql replicates a primitive between exactly two nodes. */
 bool known_postgresql_is_pair(const struct cib *c, const struct xml_node *resource);
 

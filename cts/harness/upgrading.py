@@ -65,6 +65,7 @@ def announce_packages(lab: Lab, node: str) -> None:
     announce = 'attrd_updater --private --name $0 --update "$(ocf-aws --version)"'
     for name in ("aws-version", "aws-postgresql-version"):
         lab.exec(node, "sh", "-ec", announce, name)
+    lab.exec(node, "ocf-aws", "hold-former-database")
 
 
 def in_maintenance(lab: Lab, package: Path, blocks: list[str]) -> None:

@@ -22,6 +22,7 @@
     X(instances)                                                                                   \
     X(repair)                                                                                      \
     X(upgrade)                                                                                     \
+    X(hold)                                                                                        \
     X(adopt)                                                                                       \
     X(notify)                                                                                      \
     X(notify_job)                                                                                  \

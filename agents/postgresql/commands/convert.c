@@ -2,6 +2,7 @@
 #include "commands/convert.h"
 
 #include "actions/pair.h"
+#include "cluster/known_services.h"
 #include "cluster/node_attribute.h"
 #include "commands/cluster.h"
 #include "commands/former_files.h"
@@ -115,17 +116,7 @@ have_actions_ended(struct host *h)
 static void
 hold_clones(struct host *h, const struct cib *c)
 {
-    for (const struct xml_node **clone =
-             SELECT(c->resources, "clone[primitive/@id='db' or primitive/@id='db-copy']");
-         *clone != nullptr; clone++) {
-        const char *id = cib_attribute(*clone, "id");
-
-        RUN(h, "cibadmin", "--modify", "--xml-text",
-            pool_format("<clone id='%s'><meta_attributes id='%s-convert' score='INFINITY'>"
-                        "<nvpair id='%s-convert-maintenance' name='maintenance' value='true'/>"
-                        "</meta_attributes></clone>",
-                        id, id, id));
-    }
+    must(h, known_postgresql_hold(c, h->ctx.deadline, &h->e));
     /* After a degraded monitor, this never sees a cluster in maintenance mode come to rest. */
     (void)TRY_RUN(h, "crm_resource", "--wait", "--timeout=10s");
     await(h, have_actions_ended,
@@ -232,6 +223,8 @@ command_convert(struct host *h, const char *const[])
         /* The agent of 0.2.0 is still installed, and may have acted until now. */
         const struct found f = examine(h, cluster_cib(h));
 
+        /* No former agent keeps records, so one that a copy has brought is out of date. */
+        must(h, DO(&h->node, store_record, &(struct promotion){}));
         keep_behavior(h, &f);
         former_files_convert(h);
         convert_attributes(h, &f);

@@ -223,6 +223,19 @@ def test_node_reboots_before_the_conversion(agents: Path, tmp_path: Path, reboot
         assert_nothing_is_left(lab, old.nodes)
 
 
+def test_maintenance_mode_ends_before_the_conversion(agents: Path, tmp_path: Path) -> None:
+    with former(2, "0.4.0", agents, tmp_path) as old:
+        lab, started = old.lab, start_times(old.lab, old.nodes)
+        old.install()
+        lab.exec(old.nodes[0], "crm_attribute", "--name", "maintenance-mode", "--delete")
+        lab.exec(old.nodes[0], "crm_resource", "--wait")
+        old.writer.wait_write()
+        for node in old.nodes:
+            old.upgrade(node)
+        assert wait_healthy(lab) == old.nodes[0]
+        assert start_times(lab, old.nodes) == started
+
+
 def test_what_cannot_be_converted_is_refused(agents: Path, tmp_path: Path) -> None:
     with former(2, "0.4.0", agents, tmp_path) as old:
         lab, (active, standby) = old.lab, old.nodes

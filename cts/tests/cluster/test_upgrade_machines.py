@@ -93,6 +93,7 @@ def upgrade(operator):
         said = operator.run("n1", *agreed(line).split())
         assert "store-postgres: use ocf:aws:postgresql" in said
         assert "db-volume: use ocf:ocf-aws:Filesystem" in said
+    operator.verb("n2", "upgrade", "--yes")
     run(lab, end)
     assert status.ask(lab, "n2").finding("upgrade-needed") is None
     assert "with one command" in operator.attempt("n2", "dpkg", "-r", "ocf-aws-postgresql").stdout
