@@ -119,7 +119,8 @@ survey_source(struct site *s, struct survey *v)
 
     DO(s, describe, PEER_SIBLING, end, v->peers);
     for (size_t i = PEER_SIBLING; i < end; i++) {
-        if (v->peers[i].role == DATABASE_PRIMARY && !is_stray_at(s, i)) {
+        if (v->peers[i].role == DATABASE_PRIMARY &&
+            (v->peers[i].record.state == RECORD_MISSING || !is_stray_at(s, i))) {
             return i;
         }
     }

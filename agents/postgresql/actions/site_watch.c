@@ -153,6 +153,11 @@ site_watch(struct site *s)
 
     TRY(DO(s, read_state, &v.state));
     if (v.state.own.role != DATABASE_PASSIVE || v.state.is_rewinding) {
+        /* Only a passive node can get a new copy from the other region. */
+        if (v.state.is_rewinding && !v.state.is_passive) {
+            TRY(DO(s, read_ticket, &v.ticket));
+            TRY(v.ticket.is_granted ? 0 : retire(s, &v));
+        }
         return DO(s, show, SHOWN_UNUSABLE, 0);
     }
     v.is_recalled = recalls_ticket(s, &v);

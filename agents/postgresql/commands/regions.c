@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 #include "commands/regions.h"
+#include "commands/former_files.h"
 
 #include "actions/site_give_up.h"
 #include "actions/site_watch.h"
@@ -203,6 +204,10 @@ replace(struct site *s, const struct discard *d)
     await(h, has_no_moved_copy,
           TEXT("The moved database has not stopped", "退避したデータベースが停止していません"));
     copy_replace(h, new_source, retire);
+    /* A restored volume may be of an earlier version. */
+    if (former_files_exist(h)) {
+        former_files_convert(h);
+    }
     SAY("this node has a new copy of the database on %s",
         "%s のデータベースをこのノードにコピーしました", new_source);
     return 0;

@@ -65,6 +65,16 @@ ask(void *arg)
     return nullptr;
 }
 
+/* A region that is not upgraded yet gets a record with a new copy, and promotes without renewing
+ * it. */
+static bool
+has_stale_record(const struct database *d)
+{
+    return !is_stray(&d->record) && d->n_grants > 0 &&
+           d->record.epoch < d->grants[d->n_grants - 1].epoch &&
+           !position_exists(recorded_end(d->end, &d->record));
+}
+
 /* Another node may have a damaged lineage. */
 static struct database
 parse(const struct rows *rows, struct wal_memory **memory)
@@ -80,11 +90,13 @@ parse(const struct rows *rows, struct wal_memory **memory)
     while (d.role < DATABASE_PRIMARY && strcmp(rows_get(rows, 0, ROLE), roles[d.role]) != 0) {
         d.role++;
     }
-    return position_parse(rows_get(rows, 0, END), memory, &d.end) && position_exists(d.end) &&
-                   lineage_parse(rows_get(rows, 0, LINEAGE), memory, &d) &&
-                   promotion_parse(rows_get(rows, 0, RECORD), memory, &d.record)
-               ? d
-               : (struct database){.role = DATABASE_UNREADABLE};
+    if (!position_parse(rows_get(rows, 0, END), memory, &d.end) || !position_exists(d.end) ||
+        !lineage_parse(rows_get(rows, 0, LINEAGE), memory, &d) ||
+        !promotion_parse(rows_get(rows, 0, RECORD), memory, &d.record)) {
+        return (struct database){.role = DATABASE_UNREADABLE};
+    }
+    d.record = has_stale_record(&d) ? (struct promotion){} : d.record;
+    return d;
 }
 
 void
