@@ -11,6 +11,7 @@
 #include "regions/pacemaker.h"
 #include "regions/real.h"
 #include "regions/ways.h"
+#include "server/passive.h"
 #include "state/worker.h"
 
 #include <crm/common/results.h>
@@ -60,6 +61,7 @@ watch(struct node *db, size_t)
         return;
     }
     pacemaker_note_ticket(s, site_watch(s) == 0);
+    (void)!passive_show_rules(&r.world->replica, s->e);
     log_news(r.world->ctx, s->e);
 }
 

@@ -34,6 +34,8 @@ check_server(struct subject *db, bool is_due, struct findings *ret, struct err *
         return err_set(e, ERR_DENIED, "this needs a superuser and PostgreSQL 11 or later");
     }
     TRY(check_state(db, ret, e));
+    TRY(db->is_own_clone ? check_source(db, ret, e) : 0);
+    TRY(db->is_replicated ? 0 : list_needs(db, ret, e));
     if (check_configuration(db, ret, e) < 0) {
         FINDING(ret, "database-files-unread", "resource", db->id, "database", db->node, "error",
                 e->text);
@@ -54,10 +56,13 @@ check(struct subject *db, bool is_due, struct findings *ret, struct err *e)
         check_data(db, ret);
     }
     /* A disk is on one node only. An instance of our clone may rest, and publishes the reason. */
-    if (((db->is_own_clone || !db->is_replicated) &&
-         !file_exists(&db->server, PATH("%s/postmaster.pid", db->server.data))) ||
-        is_passive_node(db)) {
-        return 0;
+    if ((db->is_own_clone || !db->is_replicated) &&
+        !file_exists(&db->server, PATH("%s/postmaster.pid", db->server.data))) {
+        return db->is_replicated ? 0 : check_needs(db, ret, e);
+    }
+    /* db-copy tells how a passive node replicates, also if that is closed to connections. */
+    if (is_passive_node(db)) {
+        return subject_open(db, nullptr, &db->session, e) < 0 ? 0 : check_source(db, ret, e);
     }
     /* The command that has asked for the list may still be waiting for the other nodes. */
     if (!is_due) {

@@ -3,6 +3,7 @@
 #include "base/config_file.h"
 #include "base/parse.h"
 #include "checks/subject.h"
+#include "cluster/known_services.h"
 
 #include <errno.h>
 #include <sys/statvfs.h>
@@ -93,6 +94,11 @@ room_in(const struct subject *db, const char *directory, struct findings *ret)
     if (statvfs(directory, &volume) < 0) {
         struct err e = {};
 
+        if (errno == ENOENT) {
+            FINDING(ret, "database-directory-missing", "resource", db->id, "database", db->node,
+                    "directory", directory);
+            return UINT64_MAX;
+        }
         (void)err_set(&e, ERR_SYSTEM, "%s: %s", directory, strerror(errno));
         FINDING(ret, "database-not-checked", "resource", db->id, "database", db->node, "error",
                 e.text);
@@ -210,6 +216,7 @@ report_row(const struct subject *db, const char *what, const char *value, struct
         FINDING(ret, "archive-behind", "resource", db->id);
     } else if (strcmp(what, "directory") == 0) {
         check_room(db, value, ret);
+        check_place(db, value, ret);
     } else if (strcmp(what, "paused") == 0) {
         FINDING(ret, "standby-replay-paused", "resource", db->id, "node", db->node);
     } else if (strcmp(what, "replayer") == 0 && is_stopped(value)) {
@@ -231,6 +238,10 @@ check_state(const struct subject *db, struct findings *ret, struct err *e)
             db->is_standby ? "standby" : "active", "resource", db->id);
     for (size_t row = 0; row < rows_count(rows); row++) {
         report_row(db, rows_get(rows, row, 0), rows_get(rows, row, 1), ret);
+    }
+    if (db->is_standby && !db->is_replicated &&
+        known_postgresql_agent(db->cib, db->resource) == POSTGRESQL_NATIVE) {
+        FINDING(ret, "database-in-recovery", "resource", db->id, "directory", db->server.data);
     }
     TRY(check_guards(db, ret, e));
     return check_slots(db, ret, e);

@@ -60,6 +60,18 @@ int check_state(const struct subject *db, struct findings *ret, struct err *e) O
 int check_configuration(const struct subject *db, struct findings *ret,
                         struct err *e) OCF_MUST_CHECK;
 
+/*! \brief Check that the agent could start a replicated database, and give it its source. */
+int check_source(const struct subject *db, struct findings *ret, struct err *e) OCF_MUST_CHECK;
+
+/*! \brief Report a directory with data that would stay behind when the disk moves. */
+void check_place(const struct subject *db, const char *directory, struct findings *ret);
+
+/*! \brief List the files outside its disk without which the database does not start. */
+int list_needs(const struct subject *db, struct findings *ret, struct err *e) OCF_MUST_CHECK;
+
+/*! \brief Report those that another node has listed, and this one lacks. */
+int check_needs(const struct subject *db, struct findings *ret, struct err *e) OCF_MUST_CHECK;
+
 /*! \brief List the unlogged tables that have data, and the logical slots. */
 void list_losses(const struct subject *db, struct findings *ret);
 

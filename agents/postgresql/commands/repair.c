@@ -5,10 +5,16 @@
 #include "commands/cluster.h"
 #include "commands/confine.h"
 #include "commands/former_files.h"
+#include "commands/own_files.h"
 #include "commands/repair_role.h"
 #include "commands/run.h"
 #include "commands/secure.h"
+#include "commands/set_up.h"
+#include "server/config.h"
+#include "server/life.h"
 #include "server/role.h"
+
+#include <signal.h>
 
 /* A volume may have been restored from a snapshot that is older than the upgrade. */
 static void
@@ -21,6 +27,26 @@ convert_restored(struct host *h)
     (void)TRY_RUN(h, "crm_resource", "--cleanup", "--resource", "db", "--node", h->name);
     SAY("the files of this node are converted, so the cluster can start its database",
         "このノードのファイルを変換しました。クラスターがデータベースを起動できます");
+}
+
+/* A reload without this line would end the replication, and no start would succeed. */
+static bool
+restores_include(struct host *h)
+{
+    const char *path = IN_DATA(h, "postgresql.conf");
+    OCF_BUF struct buf includes = BUF_INIT(SMALL_FILE_MAX);
+
+    must(h, config_find(h->server, path, "include|include_if_exists", &includes, &h->e));
+    if (!file_exists(h->server, path) || strstr(buf_str(&includes), NODE_FILE) != nullptr) {
+        return false;
+    }
+    begin_changes();
+    must(h, file_append(h->server, path, "\ninclude_if_exists '" NODE_FILE "'\n", &h->e));
+    server_signal(h->server, SIGHUP);
+    (void)TRY_RUN(h, "crm_resource", "--cleanup", "--resource", "db", "--node", h->name);
+    SAY("%s includes the settings of the cluster again",
+        "%s がクラスターの設定を再び読み込むようにしました", path);
+    return true;
 }
 
 static void
@@ -47,6 +73,9 @@ command_repair(struct host *h, const char *const[])
     }
     if (former_files_exist(h)) {
         convert_restored(h);
+        return;
+    }
+    if (restores_include(h)) {
         return;
     }
     if (cluster_runs(h)) {

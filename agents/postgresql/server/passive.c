@@ -21,14 +21,18 @@ constexpr int OPTION_MAX = 4096;
 constexpr int OPENING_MS = 20000;
 constexpr int TRIAL_MS = 10000;
 
-int
-passive_write_rules(const struct replica *r, struct err *e)
+static int
+write_rules(const struct replica *r, bool shows_all, struct err *e)
 {
     const struct server *s = r->server;
     OCF_BUF struct buf all = BUF_INIT(CONFIG_MAX);
     OCF_BUF struct buf rules = BUF_INIT(CONFIG_MAX);
+    OCF_BUF struct buf hidden = BUF_INIT(CONFIG_MAX);
+    OCF_BUF struct buf present = BUF_INIT(CONFIG_MAX);
 
     TRY(file_read(s, PATH("%s/pg_hba.conf", s->data), &all, e));
+    BUF_CAT(&hidden, "local replication all reject\nhost replication all all reject\n",
+            "local all all reject\nhost all all all reject\n", buf_str(&all));
     BUF_CAT(&rules, "local all ", s->user, " peer\n");
     char *lines = all.data;
 
@@ -39,7 +43,23 @@ passive_write_rules(const struct replica *r, struct err *e)
             BUF_CAT(&rules, line, "\n");
         }
     }
-    return file_replace(s, RULES_FILE(r), buf_str(&rules), e);
+    buf_adds(&rules, shows_all ? buf_str(&hidden) : "");
+    TRY(file_read(s, RULES_FILE(r), &present, e));
+    return strcmp(buf_str(&present), buf_str(&rules)) == 0
+               ? 0
+               : file_replace(s, RULES_FILE(r), buf_str(&rules), e);
+}
+
+int
+passive_write_rules(const struct replica *r, struct err *e)
+{
+    return write_rules(r, false, e);
+}
+
+int
+passive_show_rules(const struct replica *r, struct err *e)
+{
+    return file_exists(r->server, RULES_FILE(r)) ? write_rules(r, true, e) : 0;
 }
 
 static int

@@ -16,6 +16,13 @@
 int passive_write_rules(const struct replica *r, struct err *e) OCF_MUST_CHECK;
 
 /*!
+ * \brief Add the database's own rules to that file, where they match no connection
+ *
+ * The running copy then shows their errors, which would fail a takeover.
+ */
+int passive_show_rules(const struct replica *r, struct err *e) OCF_MUST_CHECK;
+
+/*!
  * \brief Start the copy, and give it some seconds to open
  *
  * \param[in] source  an address, or nullptr

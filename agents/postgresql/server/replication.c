@@ -17,7 +17,6 @@
 #include <sys/param.h>
 #include <sys/stat.h>
 
-#define SOURCE_FILE(s)   PATH(RUN_DIRECTORY "/ocf-aws-%u.conf", (s)->port)
 #define PASSWORD_FILE(s) PATH(RUN_DIRECTORY "/ocf-aws-%u.pgpass", (s)->port)
 #define LABEL            "# source: "
 #define INCLUDED         "ocf_aws.includes_source"

@@ -12,7 +12,8 @@
  * for each connection. So a standby whose configuration cannot be reloaded is still cut off.
  */
 
-#define RUN_DIRECTORY "/run/postgresql"
+#define RUN_DIRECTORY  "/run/postgresql"
+#define SOURCE_FILE(s) PATH(RUN_DIRECTORY "/ocf-aws-%u.conf", (s)->port)
 
 /* The server of this node, as one of several. */
 struct replica {

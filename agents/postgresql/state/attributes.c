@@ -103,7 +103,7 @@ take_report(void *arg, const char *node, const char *value)
     size_t member = member_named(r->node, node);
 
     if (member != NO_MEMBER &&
-        report_parse(value, &world_of(r->node)->memory, &r->reports[member])) {
+        state_parse(value, &world_of(r->node)->memory, &r->reports[member])) {
         r->n_awaited += member == r->node->self && strcmp(value, r->awaited) == 0;
     }
 }
@@ -137,7 +137,7 @@ attributes_report(struct node *n, const struct report *r)
     struct world *w = world_of(n);
 
     if (r != nullptr) {
-        report_format(r, &text);
+        state_format(r, &text);
     }
     TRY(write_own(n, WROTE_STATE, STATE(n), buf_str(&text), true));
     struct reading reading = {.node = n, .reports = w->reports, .awaited = buf_str(&text)};
@@ -165,7 +165,7 @@ last_report(struct node *n)
     struct report r = {};
 
     if (ocf_entry_get(w->ctx, WROTE_STATE, &last)) {
-        (void)!report_parse(buf_str(&last), &w->memory, &r);
+        (void)!state_parse(buf_str(&last), &w->memory, &r);
     }
     return r;
 }

@@ -58,7 +58,7 @@ next_word(char **rest, const char **ret_value)
 }
 
 void
-report_format(const struct report *r, struct buf *ret)
+state_format(const struct report *r, struct buf *ret)
 {
     BUF_CAT(ret, VERSION, r->is_active ? " active=1" : "", r->is_ready ? " ready=1" : "",
             r->member.is_restored ? " restored=1" : "", r->member.was_alone ? " alone=1" : "",
@@ -70,7 +70,7 @@ report_format(const struct report *r, struct buf *ret)
 }
 
 bool
-report_parse(const char *text, struct wal_memory **memory, struct report *ret)
+state_parse(const char *text, struct wal_memory **memory, struct report *ret)
 {
     OCF_FREE char *copy = must_have(strdup(text));
     char *rest = copy;

@@ -17,9 +17,9 @@
 /*! \brief Return the index of a node, or NO_MEMBER. Pacemaker ignores the case of a name. */
 size_t member_named(const struct node *n, const char *name);
 
-void report_format(const struct report *r, struct buf *ret);
+void state_format(const struct report *r, struct buf *ret);
 
-bool report_parse(const char *text, struct wal_memory **memory, struct report *ret) OCF_MUST_CHECK;
+bool state_parse(const char *text, struct wal_memory **memory, struct report *ret) OCF_MUST_CHECK;
 
 void memory_format(const struct node *n, const struct memory *m, struct buf *ret);
 

@@ -26,13 +26,13 @@ report_has_each_word_in_its_member(void **)
     struct report r;
 
     assert_true(
-        report_parse("v=1 ready=1 end=" AT(2, 300) " record=valid:7:db3:" AT(1, 200), &memory, &r));
+        state_parse("v=1 ready=1 end=" AT(2, 300) " record=valid:7:db3:" AT(1, 200), &memory, &r));
     assert_true(r.is_ready && !r.is_active && !r.member.is_restored);
     assert_int_equal(r.member.end.timeline, 2);
     assert_int_equal(r.member.end.lsn, 0x300);
     assert_int_equal(r.member.record.epoch, 7);
     assert_string_equal(r.member.record.node, "db3");
-    assert_true(report_parse("v=1 active=1 later=word record=", &memory, &r));
+    assert_true(state_parse("v=1 active=1 later=word record=", &memory, &r));
     assert_true(r.is_active && !r.is_ready && !position_exists(r.member.end));
     assert_int_equal(r.member.record.state, RECORD_MISSING);
 }
@@ -50,8 +50,8 @@ report_is_written_as_it_was_read(void **)
         OCF_BUF struct buf text = BUF_INIT(TEXT_MAX);
         struct report r;
 
-        assert_true(report_parse(texts[i], &memory, &r));
-        report_format(&r, &text);
+        assert_true(state_parse(texts[i], &memory, &r));
+        state_format(&r, &text);
         assert_string_equal(buf_str(&text), texts[i]);
     }
 }
@@ -72,7 +72,7 @@ unreadable_report_says_nothing(void **)
     for (size_t i = 0; i < ARRAY_LEN(texts); i++) {
         struct report r = {.is_active = true, .member.end.timeline = 1};
 
-        assert_false(report_parse(texts[i], &memory, &r));
+        assert_false(state_parse(texts[i], &memory, &r));
         assert_false(r.is_active || position_exists(r.member.end));
     }
 }

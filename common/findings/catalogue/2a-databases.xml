@@ -357,6 +357,34 @@
     <remedy>correct that on the active node while the database runs; the views pg_file_settings and pg_hba_file_rules show errors</remedy>
     <remedy-ja>データベースの稼働中に稼働系で修正する。エラーはビュー pg_file_settings と pg_hba_file_rules で確認できる</remedy-ja>
   </finding>
+  <finding id="database-would-not-follow" scope="resource" severity="error" failover="impossible">
+    <cause>after its next start or a failover, {resource} on {database} would not replicate, because of {place}</cause>
+    <cause-ja>{place} が原因で、{database} の {resource} は次の起動やフェイルオーバーの後にレプリケーションできません</cause-ja>
+    <remedy>there, remove your own primary_conninfo or primary_slot_name; if include_if_exists is missing, run "ocf-aws repair {service}"</remedy>
+    <remedy-ja>そのノードで、独自に設定した primary_conninfo や primary_slot_name を削除する。include_if_exists がない場合は "ocf-aws repair {service}" を実行する</remedy-ja>
+    <page>operate/postgresql.md#changing-settings</page>
+  </finding>
+  <finding id="database-beside-disk" scope="resource" severity="error" failover="impossible">
+    <cause>{resource} has data in {directory} on {database}, which does not move with its disk</cause>
+    <cause-ja>{resource} のデータが {database} の {directory} にあり、ディスクと共に移動しません</cause-ja>
+    <remedy>move the tablespace or the WAL onto the disk</remedy>
+    <remedy-ja>テーブル空間や WAL をディスク上に移す</remedy-ja>
+    <page>operate/postgresql.md#changing-settings</page>
+  </finding>
+  <finding id="database-directory-missing" scope="resource" severity="error" failover="impossible">
+    <cause>{resource} on {database} lacks its directory {directory}</cause>
+    <cause-ja>{database} に、{resource} のディレクトリ {directory} がありません</cause-ja>
+    <remedy>mount it; if only another node has it, go back to that node, and move the tablespace onto the disk</remedy>
+    <remedy-ja>マウントする。他のノードにしかない場合は、そのノードに戻してから、テーブル空間をディスク上に移す</remedy-ja>
+    <page>operate/postgresql.md#changing-settings</page>
+  </finding>
+  <finding id="database-in-recovery" scope="resource" severity="error" clients="some-lost">
+    <cause>{resource} refuses writes, because it runs as a standby that nothing promotes</cause>
+    <cause-ja>{resource} は昇格されることのない待機系として動いているため、書き込みを拒否しています</cause-ja>
+    <remedy>if its recovery is complete, run SELECT pg_promote(); that removes standby.signal or recovery.signal from {directory}</remedy>
+    <remedy-ja>リカバリが完了していれば SELECT pg_promote() を実行する。{directory} の standby.signal や recovery.signal が削除される</remedy-ja>
+    <page>operate/postgresql.md#changing-settings</page>
+  </finding>
   <finding id="database-files-unread" scope="resource" severity="unknown">
     <cause>it is not known whether the files of {resource} on {database} are in order: {error}</cause>
     <cause-ja>{database} の {resource} の設定ファイルが正しいかどうかを確認できません: {error}</cause-ja>

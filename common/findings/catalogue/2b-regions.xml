@@ -63,6 +63,13 @@
     <remedy-ja>この時刻が進んでいれば待つ。進まなければ {node} の syslog とデータベースのログを確認する。遅れすぎたデータベースには "ocf-aws discard {service}" が必要</remedy-ja>
     <page>operate/disaster-recovery.md</page>
   </finding>
+  <finding id="copy-cannot-serve" scope="resource" severity="error">
+    <cause>a takeover could not start {resource} on {database}, because of {place}</cause>
+    <cause-ja>{place} が原因で、引き継ぎの際に {database} の {resource} を起動できません</cause-ja>
+    <remedy>there, correct that line, or remove your own primary_conninfo or primary_slot_name; if include_if_exists is missing, run "ocf-aws repair {service}"</remedy>
+    <remedy-ja>そのノードで、該当する行を修正するか、独自に設定した primary_conninfo や primary_slot_name を削除する。include_if_exists がない場合は "ocf-aws repair {service}" を実行する</remedy-ja>
+    <page>operate/disaster-recovery.md</page>
+  </finding>
   <finding id="copy-unusable" scope="resource" severity="warning">
     <cause>the copy on {node} is unusable and will not be promoted: it is stopped, or in the middle of a resync</cause>
     <cause-ja>{node} の複製は停止中または再同期の途中で、使用できません。昇格もされません</cause-ja>

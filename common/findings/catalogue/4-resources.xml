@@ -258,8 +258,8 @@
   <finding id="program-missing" scope="resource" severity="error" failover="impossible">
     <cause>{resource} needs {program}, which this node lacks</cause>
     <cause-ja>{resource} に必要な {program} が、このノードにありません</cause-ja>
-    <remedy>install its package</remedy>
-    <remedy-ja>そのパッケージをインストールする</remedy-ja>
+    <remedy>install it, or its package</remedy>
+    <remedy-ja>そのファイルかパッケージをインストールする</remedy-ja>
   </finding>
   <finding id="programs-not-checked" scope="resource" severity="unknown">
     <cause>it is not known whether this node has the programs that {resource} needs: {error}</cause>

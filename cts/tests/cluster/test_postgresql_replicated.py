@@ -341,6 +341,22 @@ def test_settings_from_before_the_upgrade_are_converted(lab, nodes):
     standby.sh("ocf-aws repair db")
 
 
+def test_slot_that_only_the_active_node_has_rules_out_a_failover(lab, nodes):
+    active, standby, *_ = nodes
+    with appended([standby], "primary_slot_name = mine"):
+        now = status.ask(lab, active.name, "check")
+    assert "primary_slot_name" in now.finding("database-would-not-follow")["cause"]
+    assert now.services[CLONE]["failover"] == "no"
+
+
+def test_lost_include_is_reported_before_a_reload_and_repaired(lab, nodes):
+    active, standby, *_ = nodes
+    standby.sh(f"sed -i /^include_if_exists/d {DATA}/postgresql.conf")
+    assert status.ask(lab, active.name, "check").finding("database-would-not-follow")
+    standby.sh("ocf-aws repair db")
+    assert not status.ask(lab, active.name, "check").finding("database-would-not-follow")
+
+
 def test_standby_gets_its_score_back_after_a_crash_of_the_attribute_daemon(lab, nodes):
     standby = nodes[1]
     daemon = standby.sh("pgrep -x pacemaker-attrd")

@@ -403,3 +403,57 @@ def test_begin_leaves_data_alone_that_has_served_under_0_3_0(pair):
     copy.sh(f"sed -i 1q {LINEAGE}")
     assert copy.sh(f"{SCRIPT} is-new") == "no\n"
     assert copy.sh(f"{SCRIPT} begin").startswith("this region stays passive")
+
+
+def findings(node):
+    """Ask as instance-health does; see common/check/database.h."""
+    parameters = {"pgdata": DATA, "bindir": postgresql_version.programs(), "nodes": node.nodes}
+    pairs = "".join(
+        f'<nvpair name="{name}" value="{value}"/>' for name, value in parameters.items()
+    )
+    settings = f'"postgresql"><instance_attributes>{pairs}</instance_attributes></primitive>'
+    clone = CLONE.replace('"postgresql"/>', settings)
+    request = f"""<check resource="db" node="{node.name}" due="1" ms="20000">
+        <cib><configuration><nodes/><resources>{clone}</resources></configuration></cib></check>"""
+    return node.sh(f"echo '{request}' | {SCRIPT} check")
+
+
+@pytest.mark.parametrize(
+    ("change", "place"),
+    [
+        ("sed -i /ocf-aws-5432/d /srv/postgresql-node/node.conf", "include_if_exists"),
+        (f"echo primary_conninfo = host >>{DATA}/postgresql.auto.conf", "primary_conninfo in"),
+        (f"sed -i '2i host all app all scram-sha256' {DATA}/pg_hba.conf", 'pg_hba.conf:2"'),
+    ],
+    ids=["include", "conninfo", "rule"],
+)
+def test_copy_tells_what_would_fail_its_takeover(pair, change, place):
+    _active, copy = pair
+    copy.watch()
+    assert "copy-cannot-serve" not in findings(copy)
+    copy.sh(change)
+    until(lambda: copy.watch() and place in findings(copy), SETTLE_S, "the finding", 0.5)
+
+
+def test_node_that_was_lost_in_a_rewind_is_copied_from_the_other_region(pair):
+    active, copy = pair
+    active.kill()
+    active.sh("pg touch /srv/postgresql-node/rewinding; crm_ticket --ticket db --revoke --force")
+    copy.take_over()
+    copy.wait_state("member")
+    copy.sh(f"{PG_CTL} start; {PG_CTL} promote")
+    active.wait_state("unusable")
+    active.sh(f"{SCRIPT} discard")
+    active.wait_state("following")
+
+
+def test_copy_follows_a_region_that_promotes_without_renewing_its_record(pair):
+    """Version 0.4.0 gets the record of an upgraded region by `discard`, and then takes over."""
+    active, copy = pair
+    lsn = active.sh(f"cut -f2 {DATA}/pg_wal/00000002.history").strip().split("/")[1]
+    earlier = int(active.sh(f"tail -n 1 {LINEAGE}").split()[-1]) - 60
+    active.sh(f"echo valid:{earlier}:osaka1:00000001-{lsn:0>16} | pg tee {DATA}/ocf-aws-promotion")
+    copy.sh(copy.agent("stop"))
+    active.sh(f"{PG_CTL} stop; {PROMOTE}")
+    copy.sh(copy.agent("start"))
+    copy.wait_state("following")
