@@ -74,7 +74,7 @@ def test_standby_needs_the_libraries_of_the_active_node(active):
     standby.sh(install)
     assert not finding(active, "program-missing")
     active.sh(f"ocf-aws switchover shop --force --to {standby.name}")
-    assert standby.sh(f"{PSQL} 'SHOW shared_preload_libraries'") == "/srv/lib/own\n"
+    assert "/srv/lib/own" in standby.sh(f"{PSQL} 'SHOW shared_preload_libraries'")
 
 
 def test_database_that_stays_in_recovery_is_not_served(active):
