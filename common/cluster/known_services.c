@@ -71,19 +71,18 @@ known_postgresql_is_former(const struct cib *c, const struct xml_node *resource)
 }
 
 int
-known_postgresql_hold(const struct cib *c, struct deadline d, struct err *e)
+known_postgresql_hold(const struct cib *c, const char *path, struct deadline d, struct err *e)
 {
-    OCF_FREE const struct xml_node **clones =
-        xml_select_all(c->resources, "clone[primitive/@id='db' or primitive/@id='db-copy']");
+    OCF_FREE const struct xml_node **all = xml_select_all(c->resources, "%s", path);
 
-    for (const struct xml_node **clone = clones; *clone != nullptr; clone++) {
-        const char *id = cib_attribute(*clone, "id");
+    for (const struct xml_node **each = all; *each != nullptr; each++) {
+        const char *id = cib_attribute(*each, "id");
         OCF_BUF struct buf text = BUF_INIT(CIB_OUTPUT_MAX);
 
-        BUF_CAT(
-            &text, "<clone id='", id, "'><meta_attributes id='", id,
-            "-convert' score='INFINITY'><nvpair id='", id,
-            "-convert-maintenance' name='maintenance' value='true'/></meta_attributes></clone>");
+        BUF_CAT(&text, "<", xml_name(*each), " id='", id, "'><meta_attributes id='", id,
+                "-convert' score='INFINITY'><nvpair id='", id,
+                "-convert-maintenance' name='maintenance' value='true'/></meta_attributes></",
+                xml_name(*each), ">");
         TRY(cib_ask(
             (const char *const[]){"cibadmin", "--modify", "--xml-text", buf_str(&text), nullptr}, d,
             nullptr, e));

@@ -59,9 +59,14 @@ enum postgresql_agent known_postgresql_agent(const struct cib *c, const struct x
 /*! \brief Whether a primitive has that wrapper. It is gone, and `ocf-aws upgrade` replaces it. */
 bool known_postgresql_is_former(const struct cib *c, const struct xml_node *resource);
 
-/*! \brief Keep the clones of db and db-copy in maintenance until `ocf-aws upgrade` converts them.
- */
-int known_postgresql_hold(const struct cib *c, struct deadline d, struct err *e) OCF_MUST_CHECK;
+#define POSTGRESQL_CLONES "clone[primitive/@id='db' or primitive/@id='db-copy']"
+
+/* The parameter by which `setup` of 0.4.0 has given a database on a disk a program that is gone. */
+#define POSTGRESQL_FORMER_QUERY "*/*[@name='psql'][@value='/usr/libexec/ocf-aws/postgresql-query']"
+
+/*! \brief Keep the resources at an XPath in maintenance until `ocf-aws upgrade` converts them. */
+int known_postgresql_hold(const struct cib *c, const char *path, struct deadline d,
+                          struct err *e) OCF_MUST_CHECK;
 
 /*! \brief Whether ocf:aws:postgresql replicates a primitive between exactly two nodes. */
 bool known_postgresql_is_pair(const struct cib *c, const struct xml_node *resource);

@@ -169,5 +169,12 @@ database_use_own_agent(struct operation *op, const struct outdated *x, struct xm
             patch_remove(patch, *pair);
         }
     }
+    /* See known_postgresql_hold(). */
+    const struct xml_node *hold =
+        xml_select(x->resource, "meta_attributes[@id = concat(../@id, '-convert')]");
+
+    if (hold != nullptr) {
+        patch_remove(patch, hold);
+    }
     return STATUS_OK;
 }

@@ -3,6 +3,7 @@
 #include "verdict/outdated.h"
 
 #include "base/array.h"
+#include "cluster/known_services.h"
 #include "cluster/lease.h"
 #include "cluster/resources.h"
 
@@ -55,8 +56,8 @@ static const struct look looks[N_OUTDATED] = {
         {
             .path = "self::*[@provider='heartbeat'][@type='pgsql'][not(ancestor::clone)]"
                     "[contains(concat('-', @id, ' '), '-postgres ') and "
-                    "parent::group/*/*/*[@name='device'][starts-with(@value, '/dev/drbd')] or "
-                    "*/*[@name='psql'][@value='/usr/libexec/ocf-aws/postgresql-query']]",
+                    "parent::group/*/*/*[@name='device'][starts-with(@value, '/dev/drbd')] "
+                    "or " POSTGRESQL_FORMER_QUERY "]",
         },
     [OUTDATED_REPLICATION_FILES] =
         {

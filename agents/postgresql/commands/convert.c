@@ -116,7 +116,7 @@ have_actions_ended(struct host *h)
 static void
 hold_clones(struct host *h, const struct cib *c)
 {
-    must(h, known_postgresql_hold(c, h->ctx.deadline, &h->e));
+    must(h, known_postgresql_hold(c, POSTGRESQL_CLONES, h->ctx.deadline, &h->e));
     /* After a degraded monitor, this never sees a cluster in maintenance mode come to rest. */
     (void)TRY_RUN(h, "crm_resource", "--wait", "--timeout=10s");
     await(h, have_actions_ended,

@@ -82,6 +82,8 @@ def assert_nothing_is_left(lab: Lab, nodes: list[str]) -> None:
     assert "Nothing is left" in Verbs(lab).verb(nodes[0], "upgrade", "--dry-run")
     parts = ["--xpath", "/cib/configuration | //transient_attributes"]
     cib = lab.exec(nodes[0], "cibadmin", "--query", *parts).stdout
+    # The template of 0.2.0 has comments.
+    cib = re.sub(r"<!--.*?-->", "", cib, flags=re.DOTALL)
     assert [word for word in GONE_FROM_CLUSTER if word in cib] == []
     for node in nodes:
         assert lab.exec(node, "bash", "-c", GONE_FROM_NODES).stdout == ""

@@ -153,6 +153,11 @@ def test_databases_are_converted_under_writers_although_the_command_is_killed(op
         for node in lab.topology.nodes:
             release.uncover(lab, node)
             announce(operator, node, "aws-version")
+            operator.run(node, "ocf-aws", "hold-former-database")
+        # The operator ends maintenance mode too early.
+        operator.run("n1", *MAINTENANCE, "--delete")
+        operator.run("n1", "crm_resource", "--wait")
+        operator.run("n1", *MAINTENANCE, "--update", "true")
         assert status.ask(lab, "n1").finding("upgrade-needed")
         assert_refusals(operator)
         # This dies between the change of the agents and the removal of the old parameters.
@@ -167,6 +172,7 @@ chmod 755 /srv/hook/cibadmin; ! PATH=/srv/hook:$PATH ocf-aws upgrade --yes""")
         status.wait_for(lab, "n2", "upgrade-unfinished")
         assert "will do this" not in operator.verb("n2", "upgrade", "--yes")
         operator.run("n1", *MAINTENANCE, "--delete")
+    assert "maintenance" not in operator.section("resources")
     assert "ocf-aws-upgrade" not in operator.section("configuration")
     assert "upgrade-needed" not in status.ask(lab, "n1").problems
 
