@@ -72,7 +72,7 @@ has_stale_record(const struct database *d)
 {
     return !is_stray(&d->record) && d->n_grants > 0 &&
            d->record.epoch < d->grants[d->n_grants - 1].epoch &&
-           !position_exists(recorded_end(d->end, &d->record));
+           d->end.timeline > d->record.base.timeline + 1;
 }
 
 /* Another node may have a damaged lineage. */
