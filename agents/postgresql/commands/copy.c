@@ -39,7 +39,7 @@ static const char sizes_query[] =
     "  FROM file, pg_ls_dir(CASE WHEN file.isdir THEN path END, true, false) name,"
     "    pg_stat_file(path || '/' || name, true) entry"
     "  WHERE name NOT IN ('pg_wal', 'pg_tblspc', 'pgsql_tmp', 'lost+found')"
-    "    AND CASE WHEN entry.isdir OR entry.size = 0 THEN true"
+    "    AND CASE WHEN entry.isdir OR name LIKE '.s.PGSQL.%' THEN true"
     "      ELSE pg_read_binary_file(path || '/' || name, 0, 0, true) IS NOT NULL END"
     ") SELECT ceil(sum(size) * 1.1), id, location, version FROM place JOIN file USING (id) "
     "GROUP BY id, location, version ORDER BY id";

@@ -47,6 +47,8 @@ find_cause(const struct server *s, const char *path, time_t since, char ret[ERR_
         cause = cause == nullptr && text_begins_with(line, "postgres: ") ? line : cause;
         if (cause != nullptr && strstr(cause, "the database system is") == nullptr) {
             (void)snprintf(ret, ERR_DETAIL_MAX, "%s", cause);
+        } else if (strstr(line, "redirecting log output") != nullptr) {
+            ret[0] = '\0';
         }
     }
 }
@@ -62,7 +64,8 @@ explain_end(const struct server *s, time_t since, struct err *e)
     (void)!file_read_line(s, PATH("%s/current_logfiles", s->data), &collected, nullptr);
     const char *other = strchr(buf_str(&collected), ' ');
 
-    if (other != nullptr) {
+    /* After an earlier end, the collector's log is that of the previous run. */
+    if (other != nullptr && cause[0] == '\0') {
         find_cause(s, other[1] == '/' ? other + 1 : PATH("%s/%s", s->data, other + 1), since,
                    cause);
     }
