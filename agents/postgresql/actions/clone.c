@@ -107,12 +107,8 @@ remember_own_promotion(struct node *n, struct comparison *c, bool keeps_timeline
 static int
 open_for_writing(struct node *n, const struct server_view *view, struct comparison *c)
 {
-    struct member members[NODES_MAX];
-    const struct membership m = comparison_members(n, c, members);
     const bool is_forced = c->memory.forced == n->self;
-    /* After --force, an absent node may have more of this timeline, or a later promotion. */
-    const bool gives_up = is_forced && !(is_pair(n) && pair_may_resume(&m, n->self));
-    const bool reopens = can_reopen(n, view, &c->data) && !gives_up;
+    const bool reopens = can_reopen(n, view, &c->data);
     /* A primary that only goes on with its timeline is still covered by its record. */
     const struct promotion record =
         reopens ? record_reviewed(n, &c->data, CLUSTER_ROLE_ACTIVE, c->reports, n->n)
@@ -467,6 +463,13 @@ clone_resume(struct node *n, bool is_forced)
     if (notes.repair == REPAIR_RUNNING || DO(n, is_unusable) ||
         (view.role != SERVER_STANDBY && (view.role != SERVER_DOWN || !notes.is_resting))) {
         return err_set(n->e, ERR_NOT_FOUND, "the cluster has not started this database");
+    }
+    /* An absent node may have more of this timeline, or a later promotion. A standby gets a new
+     * one. */
+    if (is_forced && view.role == SERVER_DOWN) {
+        TRY(DO(n, start_standby));
+        TRY(DO(n, note_resting, false));
+        TRY(DO(n, look, &view));
     }
     TRY(comparison_enter(n, &view, &c));
     TRY(DO(n, recall, &c.memory));

@@ -167,6 +167,19 @@ set_aside(struct node *n, const struct server_view *view, size_t active, const s
     return DO(n, begin_repair, active);
 }
 
+/*
+ * The active one of two nodes lets commits wait for this run, which may never stream again, as when
+ * the WAL that it needs is gone. While that node answers, no failover depends on the run.
+ */
+static int
+end_stalled_run(struct node *n, const struct promotion *record)
+{
+    TRY(offer(n, SCORE_BARRED));
+    TRY(DO(n, detach));
+    TRY(standby_rest(n));
+    return report_record(n, &(struct server_view){.run = RUN_NONE}, record);
+}
+
 static int
 follow(struct node *n, const struct server_view *view, size_t active, uint64_t epoch)
 {
@@ -180,6 +193,10 @@ follow(struct node *n, const struct server_view *view, size_t active, uint64_t e
 
     /* It connects again by itself. To ask a node that has just died would delay the failover. */
     if (is_compared && view->role == SERVER_STANDBY && !view->is_streaming) {
+        if (view->is_stalled && is_vouched(n, view) &&
+            DO(n, ask, active, (struct position){}, &r.source) == 0) {
+            return end_stalled_run(n, &r.data.record);
+        }
         TRY(DO(n, review_volumes, &r.volumes));
     } else if (relate(n, active, &r) < 0) {
         TRY(view->role == SERVER_DOWN ? standby_rest(n) : 0);

@@ -40,6 +40,8 @@ struct server_view {
     uint64_t replayed_lsn; /* of a standby, or less; 0 if not known */
     bool is_held;          /* its replay is paused or delayed, which a promotion ends */
     bool is_streaming;
+    bool is_stalled; /* a standby of two that has not streamed for longer than a reconnection takes
+                      */
     struct position received; /* of a standby that streams */
     /* Of a primary: what the standby of each member has replayed of its timeline. */
     struct position standbys[NODES_MAX];

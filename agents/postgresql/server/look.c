@@ -12,7 +12,11 @@
  * always the end of a record. A standby that is ahead reports more than it was sent.
  */
 static const char query[] =
-    "SELECT 'standby', CASE WHEN pg_is_wal_replay_paused() "
+    "SELECT 'standby', CASE WHEN concat(current_setting('recovery_target'), "
+    "current_setting('recovery_target_lsn'), current_setting('recovery_target_name'), "
+    "current_setting('recovery_target_time'), current_setting('recovery_target_xid')) <> '' "
+    "OR current_setting('recovery_target_timeline') = 'current' THEN 'targeted' WHEN "
+    "pg_is_wal_replay_paused() "
     "OR current_setting('recovery_min_apply_delay') <> '0' THEN 'held' END, received_tli::text, "
     "pg_last_wal_replay_lsn(), flushed_lsn, NULL::int, NULL::bool "
     "FROM (SELECT) one LEFT JOIN pg_stat_wal_receiver ON status = 'streaming' "
@@ -156,7 +160,11 @@ server_look(const struct server *s, const char *const names[], size_t n_names, s
 
         if (rc == 0) {
             take_rows(s, rows, names, n_names, &ret->view);
-            return 0;
+            /* A promotion would end at the target, before commits that this standby has confirmed.
+             */
+            return strcmp(rows_get(rows, 0, NAME), "targeted") == 0
+                       ? err_set(e, ERR_CONFLICT, "the standby was started with a recovery target")
+                       : 0;
         }
         if (rc != -ERR_CONNECT && rc != -ERR_REJECTED) {
             *e = ret->refusal;

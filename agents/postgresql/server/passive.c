@@ -4,6 +4,7 @@
 #include "base/parse.h"
 #include "server/config.h"
 #include "server/life.h"
+#include "server/recovery.h"
 
 #include <inttypes.h>
 #include <signal.h>
@@ -104,9 +105,8 @@ passive_start(const struct replica *r, const char *own_address, const char *sour
     const char *const options[] = {PATH("--hba_file=%s", RULES_FILE(r)),
                                    PATH("--%s", PASSIVE_SETTING),
                                    buf_str(&shown),
-                                   position_exists(end)
-                                       ? PATH("--recovery_target_timeline=%" PRIu32, end.timeline)
-                                       : "--recovery_target_timeline=latest",
+                                   NO_RECOVERY_TARGET,
+                                   TIMELINE_OPTION(end.timeline),
                                    "--wal_retrieve_retry_interval=2s",
                                    "--wal_receiver_timeout=10s",
                                    buf_str(&conninfo),
@@ -152,15 +152,16 @@ passive_end_moved(const struct server *s)
     return kill((pid_t)pid, SIGINT) < 0;
 }
 
-/* `timeline` is an option, or nullptr for a standby as the cluster starts it. */
+/* Without an option, the standby is as the cluster starts it. */
 static int
-launch_hidden(const struct replica *r, const char *timeline, struct err *e)
+launch_hidden(const struct replica *r, uint32_t timeline, const char *option, struct err *e)
 {
     TRY(replica_detach(r, e));
     return launch(r,
                   (const char *const[]){
                       "--listen_addresses=", PATH("--unix_socket_directories=%s", r->directory),
-                      "--primary_conninfo=", timeline, "--hot_standby=off", nullptr},
+                      "--primary_conninfo=", NO_RECOVERY_TARGET, TIMELINE_OPTION(timeline), option,
+                      nullptr},
                   e);
 }
 
@@ -171,7 +172,7 @@ passive_opens(const struct replica *r, struct position end)
     struct err e = {};
 
     return !file_exists(s, PATH("%s/pg_wal/%08" PRIX32 ".history", s->data, end.timeline + 1)) &&
-           launch_hidden(r, nullptr, &e) == 0 && await_opening(r, TRIAL_MS, &e) == 0;
+           launch_hidden(r, end.timeline, nullptr, &e) == 0 && await_opening(r, TRIAL_MS, &e) == 0;
 }
 
 int
@@ -180,7 +181,7 @@ passive_complete_recovery(const struct replica *r, struct position end, struct e
     struct control c;
 
     TRY(control_read(r->server, &c, e));
-    TRY(launch_hidden(r, PATH("--recovery_target_timeline=%" PRIu32, end.timeline), e));
+    TRY(launch_hidden(r, end.timeline, "--hot_standby=off", e));
     TRY(replica_promote(r, &c, end, e));
     TRY(server_shut_down(r->server, e));
     return data_set_for_standby(r->server, true, e);

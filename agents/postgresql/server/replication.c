@@ -8,8 +8,10 @@
 #include "server/former.h"
 #include "server/life.h"
 #include "server/look.h"
+#include "server/recovery.h"
 #include "server/sql.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <signal.h>
@@ -25,6 +27,13 @@
 
 /* pg_rewind skips a name like this one. */
 #define SPARE_DIRECTORY "pg_wal/pgsql_tmp_spare"
+
+/*
+ * A copy of a standby that somebody starts beside it reads the same source. Under the standby's
+ * name it would confirm commits that the standby lacks. So the WAL receiver finds the password by
+ * this link in its own data directory. Backups skip such a name, and a stopped standby has no link.
+ */
+#define PASSWORD_LINK "global/pgsql_tmp_ocf_aws"
 
 constexpr int CONNINFO_MAX = 4096;
 constexpr int SHORT_RECOVERY_MS = 2000;
@@ -59,17 +68,26 @@ replica_conninfo(const struct replica *r, const char *address, struct buf *ret)
     buf_adds(ret, " tcp_user_timeout=60000 keepalives_idle=10 keepalives_interval=5");
 }
 
+static int
+ask(const struct replica *r, const char *address, const char *query, struct rows **ret,
+    struct err *e)
+{
+    OCF_BUF struct buf conninfo = BUF_INIT(CONNINFO_MAX);
+    struct server limited = *r->server;
+
+    limited.deadline = deadline_cap(limited.deadline, ASK_MS);
+    replica_conninfo(r, address, &conninfo);
+    return sql_query(&limited, buf_str(&conninfo), query, ret, e) < 0 ? err_prefix(e, "%s", address)
+                                                                      : 0;
+}
+
 /* The first column of the answer has the source's bytes at a mark. A standby refuses the query. */
 static int
 ask_with_mark(const struct replica *r, const char *address, const struct wal_mark *mark,
               struct rows **ret, struct err *e)
 {
-    OCF_BUF struct buf conninfo = BUF_INIT(CONNINFO_MAX);
     OCF_BUF struct buf query = BUF_INIT(CONNINFO_MAX);
-    struct server limited = *r->server;
 
-    limited.deadline = deadline_cap(limited.deadline, ASK_MS);
-    replica_conninfo(r, address, &conninfo);
     buf_addf(
         &query,
         "SELECT encode(pg_read_binary_file('pg_wal/%s', %" PRIu64
@@ -80,9 +98,7 @@ ask_with_mark(const struct replica *r, const char *address, const struct wal_mar
         "substr(pg_walfile_name(lsn), 1, 8) timeline, pg_control_system()",
         mark->hex[0] == '\0' ? "none" : mark->segment.text, mark->offset, strlen(mark->hex) / 2,
         SMALL_FILE_MAX, SMALL_FILE_MAX);
-    return sql_query(&limited, buf_str(&conninfo), buf_str(&query), ret, e) < 0
-               ? err_prefix(e, "%s", address)
-               : 0;
+    return ask(r, address, buf_str(&query), ret, e);
 }
 
 static bool
@@ -134,6 +150,18 @@ replica_ask(const struct replica *r, const char *address, const struct control *
         ret->shared = shared_end(ret->end, own_end);
     }
     return 0;
+}
+
+int
+replica_fetch_history(const struct replica *r, const char *address, uint32_t timeline,
+                      struct err *e)
+{
+    const char *name = PATH("pg_wal/%08" PRIX32 ".history", timeline);
+    OCF_ROWS struct rows *rows = nullptr;
+
+    TRY(ask(r, address, PATH("SELECT encode(pg_read_binary_file('%s'), 'escape')", name), &rows,
+            e));
+    return file_replace(r->server, PATH("%s/%s", r->server->data, name), rows_get(rows, 0, 0), e);
 }
 
 /* --- the source --- */
@@ -191,6 +219,25 @@ replica_admitted_conninfo(const struct replica *r, const char *address, struct b
     add_conninfo(r, address, PASSWORD_FILE(r->server), ret);
 }
 
+static int
+link_password(const struct server *s, struct err *e)
+{
+    AS_OWNER(s);
+    const char *path = PATH("%s/" PASSWORD_LINK, s->data);
+
+    return symlink(PASSWORD_FILE(s), path) < 0 && errno != EEXIST ? file_error("create", path, e)
+                                                                  : 0;
+}
+
+/* A volume that has become read-only must not fail a stop. */
+static void
+unlink_password(const struct server *s)
+{
+    AS_OWNER(s);
+
+    (void)unlink(PATH("%s/" PASSWORD_LINK, s->data));
+}
+
 int
 replica_admit(const struct replica *r, const char *address, const char *label, struct err *e)
 {
@@ -199,9 +246,10 @@ replica_admit(const struct replica *r, const char *address, const char *label, s
 
     TRY(directory_make(s, RUN_DIRECTORY, 02775, e));
     TRY(replica_renew_password(r, address, e));
+    TRY(link_password(s, e));
     /* A source that has become a standby would pass on a timeline that was never compared. */
     buf_addf(&text, LABEL "%s\nprimary_conninfo = '", label);
-    replica_admitted_conninfo(r, address, &text);
+    add_conninfo(r, address, PASSWORD_LINK, &text);
     buf_addf(&text,
              " application_name=%s target_session_attrs=primary tcp_user_timeout=2000 "
              "keepalives_idle=1 keepalives_interval=1'\n",
@@ -228,6 +276,7 @@ replica_detach(const struct replica *r, struct err *e)
     OCF_PROCESSES struct processes all = {};
 
     TRY(replica_withdraw_password(r, e));
+    unlink_password(s);
     /* If this fails, the next start names the missing file. */
     (void)!former_drop_includes(s, r->directory, nullptr);
     TRY(set_source(s, DETACHED, e));
@@ -310,15 +359,17 @@ replica_check_settings(const struct replica *r, struct err *e)
 }
 
 int
-replica_start(const struct replica *r, struct err *e)
+replica_start(const struct replica *r, uint32_t timeline, struct err *e)
 {
     const struct server *s = r->server;
     struct server brief = *s;
     struct err why = {};
 
     TRY(replica_check_settings(r, e));
+    TRY(timeline == ANY_TIMELINE ? recovery_choose_timeline(s, &timeline, e) : 0);
     TRY(data_set_for_standby(s, true, e));
-    TRY(server_launch(s, (const char *const[]){nullptr}, e));
+    TRY(server_launch(
+        s, (const char *const[]){NO_RECOVERY_TARGET, TIMELINE_OPTION(timeline), nullptr}, e));
     brief.deadline = deadline_cap(s->deadline, SHORT_RECOVERY_MS);
     if (server_await(&brief, nullptr, &why) < 0 && why.code != -ERR_DEADLINE) {
         *e = why;

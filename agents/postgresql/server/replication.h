@@ -39,6 +39,10 @@ int replica_compare_records(const struct replica *r, const char *address, const 
                             struct position own_end, struct source_view *view,
                             struct err *e) OCF_MUST_CHECK;
 
+/*! \brief Copy the history of a timeline, without which no server can be bound to it. */
+int replica_fetch_history(const struct replica *r, const char *address, uint32_t timeline,
+                          struct err *e) OCF_MUST_CHECK;
+
 /*! \brief Let the standby connect to an address. \p label is one line for replica_source(). */
 int replica_admit(const struct replica *r, const char *address, const char *label,
                   struct err *e) OCF_MUST_CHECK;
@@ -71,8 +75,12 @@ bool replica_commits_alone(const struct replica *r);
 /*! \brief Fail unless a detached server takes its source and its waiting from the agent. */
 int replica_check_settings(const struct replica *r, struct err *e) OCF_MUST_CHECK;
 
-/*! \brief Start a detached standby, and give a short recovery the time to end. */
-int replica_start(const struct replica *r, struct err *e) OCF_MUST_CHECK;
+/*!
+ * \brief Start a detached standby, and give a short recovery the time to end
+ *
+ * \param[in] timeline  to which it is bound; ANY_TIMELINE leaves that to recovery_choose_timeline()
+ */
+int replica_start(const struct replica *r, uint32_t timeline, struct err *e) OCF_MUST_CHECK;
 
 /*! \brief Promote a detached standby whose WAL ends at \p end, and wait until it is open. */
 int replica_promote(const struct replica *r, const struct control *c, struct position end,

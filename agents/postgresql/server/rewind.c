@@ -6,6 +6,7 @@
 #include "base/text.h"
 #include "server/life.h"
 #include "server/look.h"
+#include "server/recovery.h"
 #include "server/sql.h"
 
 #include <errno.h>
@@ -241,9 +242,7 @@ has_replayed_all(const struct server *s)
 static int
 complete_recovery(const struct server *s, struct err *e)
 {
-    static const char *const offline[] = {
-        "-c", "listen_addresses=",          "-c",   "primary_conninfo=",
-        "-c", "recovery_min_apply_delay=0", nullptr};
+    uint32_t timeline = ANY_TIMELINE;
     struct control c;
 
     TRY(server_remove_stale_locks(s, e));
@@ -254,7 +253,12 @@ complete_recovery(const struct server *s, struct err *e)
     if (c.state == CONTROL_ARCHIVE_RECOVERY || c.state == CONTROL_SHUT_DOWN_IN_RECOVERY ||
         data_is_new_copy(s)) {
         TRY(data_set_for_standby(s, true, e));
-        TRY(server_launch(s, offline, e));
+        TRY(recovery_choose_timeline(s, &timeline, e));
+        TRY(server_launch(s,
+                          (const char *const[]){"--listen_addresses=", "--primary_conninfo=",
+                                                "--recovery_min_apply_delay=0", NO_RECOVERY_TARGET,
+                                                TIMELINE_OPTION(timeline), nullptr},
+                          e));
         int rc = server_await(s, has_replayed_all, e);
 
         TRY(server_shut_down(s, e));

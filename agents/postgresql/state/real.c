@@ -3,6 +3,7 @@
 
 #include "base/parse.h"
 #include "server/life.h"
+#include "server/recovery.h"
 #include "server/rewind.h"
 #include "server/volumes.h"
 #include "state/attributes.h"
@@ -19,6 +20,7 @@
 #define FAILED    "failed-as-active"
 #define RESTARTED "restarted-after-failure"
 #define SAVED     "saved-from"
+#define CUT_OFF   "not-streaming"
 
 /* This file has a position that two databases have had. No rewind goes back behind it. */
 #define CONFIRMED(w) PATH("%s/confirmed", (w)->replica.directory)
@@ -26,6 +28,8 @@
 constexpr int LINE_LEN = 1024;
 /* A database that has failed as the active one leaves the standbys this long to take over. */
 constexpr int STAND_BACK_MS = 5000;
+/* PostgreSQL tries to connect several times in this time. */
+constexpr int RECONNECTION_MS = 15000;
 constexpr int RECEIPT_MS = 1000;
 constexpr int RECEIPT_PAUSE_MS = 50;
 
@@ -76,6 +80,19 @@ world_note_failure(const struct world *w)
 
 /* --- facts --- */
 
+static bool
+is_stalled(const struct world *w, const struct server_view *view)
+{
+    uint64_t since_ms = 0;
+
+    if (view->role != SERVER_STANDBY || view->is_streaming) {
+        ocf_entry_drop(w->ctx, CUT_OFF);
+    } else if (!ocf_time_since(w->ctx, CUT_OFF, &since_ms)) {
+        ocf_time_note(w->ctx, CUT_OFF);
+    }
+    return since_ms > RECONNECTION_MS;
+}
+
 static int
 look(struct node *n, struct server_view *ret)
 {
@@ -83,6 +100,7 @@ look(struct node *n, struct server_view *ret)
     int rc = world_look(w, n->names, n->n, n->e);
 
     *ret = w->look.view;
+    ret->is_stalled = is_pair(n) && is_stalled(w, ret);
     if (rc == 0 && w->look.segment[0] != '\0' &&
         control_read(&w->server, &w->control, nullptr) == 0) {
         ret->replayed_lsn = segment_start(w->look.segment, w->control.segment_size).lsn;
@@ -199,18 +217,24 @@ read_notes(struct node *n)
 /* --- the server --- */
 
 static int
-start_standby(struct node *n)
+start_on(struct node *n, uint32_t timeline)
 {
     const struct world *w = world_of(n);
     uint64_t since_ms = 0;
 
     TRY(replica_detach(&w->replica, n->e));
-    TRY(replica_start(&w->replica, n->e));
+    TRY(replica_start(&w->replica, timeline, n->e));
     if (ocf_time_since(w->ctx, FAILED, &since_ms)) {
         ocf_entry_drop(w->ctx, FAILED);
         ocf_time_note(w->ctx, RESTARTED);
     }
     return 0;
+}
+
+static int
+start_standby(struct node *n)
+{
+    return start_on(n, ANY_TIMELINE);
 }
 
 static int
@@ -267,6 +291,13 @@ admit(struct node *n, size_t member, uint32_t timeline)
     if (timeline != w->end.timeline &&
         wal_has_long_tail(&w->server, w->control.segment_size, w->end)) {
         TRY(drop_long_tail(n));
+    }
+    const uint32_t bound = recovery_timeline(&w->server);
+
+    if (bound != ANY_TIMELINE && bound != timeline) {
+        TRY(replica_fetch_history(&w->replica, w->addresses[member], timeline, n->e));
+        TRY(shut_down(n));
+        TRY(start_on(n, timeline));
     }
     return replica_admit(&w->replica, w->addresses[member],
                          PATH("%s %" PRIu32, n->names[member], timeline), n->e);

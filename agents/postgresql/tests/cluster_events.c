@@ -544,8 +544,6 @@ resume(struct trial *t, size_t i)
         return false;
     }
     (void)!clone_resume(agent_on(t, i), false);
-    /* Like --force, it begins a new timeline. */
-    t->cluster->truth.is_closed_cleanly &= c->nodes[i].attributes.memory.forced != i || c->n > 2;
     return true;
 }
 

@@ -73,6 +73,7 @@ look(struct node *n, struct server_view *ret)
     ret->is_open = database_runs(m);
     ret->replayed_lsn = ret->role == SERVER_STANDBY ? bare_end(m).lsn : 0;
     ret->is_streaming = m->run.is_connected;
+    ret->is_stalled = is_pair(n) && ret->role == SERVER_STANDBY && !ret->is_streaming;
     ret->received = ret->is_streaming ? bare_end(m) : (struct position){};
     for (size_t i = 0; i < n->n && ret->role == SERVER_PRIMARY; i++) {
         struct place end;

@@ -6,6 +6,7 @@ all rows of its cluster.
 """
 
 import re
+import tempfile
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
@@ -33,7 +34,7 @@ from harness.replicated_postgresql import (
     waiting,
 )
 from lab.handle import Lab
-from lab.state import LabError, until
+from lab.state import BUILD, LabError, until
 
 pytestmark = pytest.mark.long
 
@@ -111,6 +112,11 @@ def three(agents: Path) -> Iterator[Cluster]:
         yield cluster
 
 
+def change_setting(lab: Lab, node: str, name: str, value: str) -> None:
+    sql(lab, node, f"ALTER SYSTEM SET {name} = {value}")
+    sql(lab, node, "SELECT pg_reload_conf()")
+
+
 class TestTwoNodes:
     def test_standby_is_not_synchronous_before_commits_wait(self, two: Cluster) -> None:
         """A checkpointer that is busy does not read the setting that makes commits wait."""
@@ -186,6 +192,38 @@ class TestTwoNodes:
         assert two.check() == standby
         lab.repair()
 
+    def test_standby_that_cannot_catch_up_lets_commits_go_on(self, two: Cluster) -> None:
+        lab, (active, standby) = two.lab, two.roles()
+        change_setting(lab, active, "wal_keep_size", "0")
+        with stalled(lab, standby):
+            end = "SELECT pg_terminate_backend(pid) FROM pg_stat_replication"
+            until(lambda: sql(lab, active, end) == "", SETTLE_S, "the connection to end", 1)
+            for _ in range(3):
+                sql(lab, active, "CHECKPOINT; SELECT pg_switch_wal()")
+        Node(lab, active).sql("CREATE TABLE went_on ()")
+        change_setting(lab, active, "wal_keep_size", "DEFAULT")
+        lab.exec(standby, "ocf-aws", "discard", "db", "--yes", timeout_s=SETTLE_S)
+        assert two.check() == active
+
+    def test_recovery_target_does_not_cut_a_promotion_short(self, two: Cluster) -> None:
+        """The DBA starts the standby with it by hand, and so does the agent afterwards."""
+        lab, (active, standby) = two.lab, two.roles()
+        change_setting(lab, standby, "recovery_target_name", "release")
+        lab.exec(active, "pcs", "resource", "unmanage", "db-clone", "--monitor")
+        lab.exec(active, "crm_resource", "--wait")
+        ctl = "pg pg_ctl -D /srv/postgresql -l /dev/null"
+        Node(lab, standby).sh(f"{ctl} stop; {ctl} start")
+        lab.exec(active, "pcs", "resource", "manage", "db-clone", "--monitor")
+        until(lambda: "recovery target" in str(failures(lab)), SETTLE_S, "the reason", 1)
+        lab.exec(active, "crm_resource", "--wait", timeout_s=SETTLE_S)
+        two.roles()
+        sql(lab, active, "SELECT pg_create_restore_point('release')")
+        two.commit(active)
+        lab.exec(active, "sh", "-ec", CRASH)
+        until(lambda: active_node(lab) == standby, SETTLE_S, f"{standby} to be promoted", 1)
+        two.check()
+        change_setting(lab, standby, "recovery_target_name", "DEFAULT")
+
     def test_standby_takes_over_without_the_last_checkpoint(self, two: Cluster) -> None:
         lab, (active, standby) = two.lab, two.roles()
         two.commit(active)
@@ -222,6 +260,20 @@ class TestTwoNodes:
         wait_reason(lab, active, "was active last")
         lab.exec(active, "ocf-aws", "resume", "db", timeout_s=SETTLE_S)
         assert sql(lab, two.check(), "TABLE carts; DROP TABLE carts") == "7\n"
+        lab.exec(active, "pcs", "node", "unstandby", standby)
+
+    def test_forced_resume_begins_a_new_timeline(self, two: Cluster) -> None:
+        """The absent node may have been promoted by force, too, and must not count as later."""
+        lab, (active, standby) = two.lab, two.roles()
+        timeline = "SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8)"
+        before = sql(lab, active, timeline)
+        two.patch(standby)
+        for change in (lab.stop_cluster, lab.start_cluster):
+            for node in (standby, active):
+                change(node)
+        wait_reason(lab, active, "was active last")
+        lab.exec(active, "ocf-aws", "resume", "db", "--force", "--yes", timeout_s=SETTLE_S)
+        assert sql(lab, two.check(), timeline) > before
         lab.exec(active, "pcs", "node", "unstandby", standby)
 
     def test_restored_data_is_saved_before_a_rewind(self, two: Cluster) -> None:
@@ -426,6 +478,36 @@ def test_lone_database_returns_after_the_other_node_was_removed(agents: Path) ->
         lab.exec(active, "sh", "-ec", CRASH)
         until(lambda: failures(lab), SETTLE_S, "the cluster to notice the crash", 0.5)
         assert cluster.check() == active
+
+
+@pytest.mark.parametrize("nodes", [2, 3])
+def test_timeline_of_a_stray_in_the_archive_is_not_followed(agents: Path, nodes: int) -> None:
+    with (
+        tempfile.TemporaryDirectory(dir=BUILD) as archive,
+        running("pgarchive", nodes, agents) as cluster,
+    ):
+        lab, (active, stray, *others) = cluster.lab, cluster.roles()
+        Path(archive).chmod(0o777)
+        for node in (active, stray, *others):
+            change_setting(lab, node, "archive_command", f"'cp %p {archive}/%f'")
+            change_setting(lab, node, "restore_command", f"'cp {archive}/%f %p'")
+            change_setting(lab, node, "archive_mode", "on")
+            change_setting(lab, node, "recovery_target_timeline", "'current'")
+        for node in (stray, *others):
+            lab.exec(node, "ocf-aws", "rejoin", "db", timeout_s=SETTLE_S)
+        cluster.roles()
+        sql(lab, stray, "SELECT pg_promote()")
+        status.wait_for(lab, active, "database-stray")
+        assert list(Path(archive).glob("*.history"))
+        cluster.commit(active)
+        lab.exec(stray, "ocf-aws", "discard", "db", "--yes", timeout_s=SETTLE_S)
+        for _ in range(2):
+            active = cluster.roles()[0]
+            cluster.commit(active)
+            lab.exec(active, "sh", "-ec", CRASH)
+            until(lambda lost=active: {active_node(lab)} - {lost, None}, SETTLE_S, "a failover", 1)
+        cluster.roles()
+        cluster.check()
 
 
 def wait_restored(lab: Lab, node: str, value: str) -> None:

@@ -88,6 +88,9 @@ def test_data_of_an_interrupted_rewind_is_copied_again(cluster: Cluster) -> None
     fails before its first change leaves the data usable.
     """
 
+    def rejoin(lab: Lab, node: str) -> str:
+        return lab.exec(node, "ocf-aws", "rejoin", "db", check=False, timeout_s=SETTLE_S).stderr
+
     def interrupt(lab: Lab, active: str, others: list[str]) -> None:
         (heir,) = others
         # The standby misses the last records, so this database needs a rewind.
@@ -101,11 +104,10 @@ def test_data_of_an_interrupted_rewind_is_copied_again(cluster: Cluster) -> None
         wait_reason(lab, active, "ocf-aws rejoin")
         lab.exec(active, "chmod", "400", "/srv/postgresql/pg_xact/0000")
         sql(lab, heir, f"GRANT {grant} TO replicator")
-        failed = lab.exec(active, "ocf-aws", "rejoin", "db", check=False, timeout_s=SETTLE_S)
-        assert "could not open target file" in failed.stdout + failed.stderr
+        assert "could not open target file" in rejoin(lab, active)
         with until_it_boots(lab, active):
             lab.kill(active)
-        until(lambda: "has not finished" in str(failures(lab)), SETTLE_S, "the reason", 1)
+        until(lambda: "has not finished" in rejoin(lab, active), SETTLE_S, "the refusal", 1)
         two_nodes.follow(lab, active, "Copy the database again")
 
     result = cluster[1].observe("interrupted rewind", interrupt)
