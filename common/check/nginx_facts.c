@@ -39,8 +39,8 @@ add_path(const struct reading *r, const char *kind, const char *path, struct fin
     OCF_FREE char *real = path[0] == '/' ? realpath(path, nullptr) : nullptr;
     OCF_FINDINGS struct findings one = {};
 
-    if (path[0] == '/' && service_moving_directory(c, path) == nullptr &&
-        (real == nullptr || service_moving_directory(c, real) == nullptr)) {
+    if (path[0] == '/' && service_moving_directory(c, r->x->service, path) == nullptr &&
+        (real == nullptr || service_moving_directory(c, r->x->service, real) == nullptr)) {
         node_add_file(kind, path, r->resource, &one);
         findings_merge(ret, &one);
     }

@@ -62,7 +62,7 @@ node_add_file(const char *kind, const char *path, const char *resource, struct f
 
 /* Whether a path names a program or a configuration that each node has on its own disks. */
 static bool
-is_installed(const struct cib *c, const char *name, const char *path)
+is_installed(const struct cib *c, const struct service *s, const char *name, const char *path)
 {
     static const char *const places[] = {"/etc/", "/opt/", "/srv/", "/usr/"};
     static const char *const written[] = {"pid", "log", "lock", "state", "socket", "tmp"};
@@ -76,7 +76,7 @@ is_installed(const struct cib *c, const char *name, const char *path)
     }
     /* SAP keeps its files on NFS, which may hang. */
     return is_in_place && !text_begins_with(path, "/usr/sap/") && strpbrk(path, " '") == nullptr &&
-           service_moving_directory(c, path) == nullptr;
+           service_moving_directory(c, s, path) == nullptr;
 }
 
 static void
@@ -117,7 +117,8 @@ add_owner(const struct cib *c, const struct xml_node *resource, struct findings 
 
 /* Add the programs with which the command lines of generic-service begin. */
 static void
-add_scripts(const struct cib *c, const struct xml_node *resource, struct findings *ret)
+add_scripts(const struct cib *c, const struct service *s, const struct xml_node *resource,
+            struct findings *ret)
 {
     static const char *const commands[] = {"start", "stop", "check"};
 
@@ -125,7 +126,7 @@ add_scripts(const struct cib *c, const struct xml_node *resource, struct finding
         const char *line = resource_parameter(c, resource, commands[i], "");
         OCF_FREE char *program = must_have(strndup(line, strcspn(line, " ;&|<>")));
 
-        if (is_installed(c, commands[i], program)) {
+        if (is_installed(c, s, commands[i], program)) {
             node_add_file("file", program, resource_id(resource), ret);
         }
     }
@@ -136,7 +137,8 @@ add_scripts(const struct cib *c, const struct xml_node *resource, struct finding
  * in a package of its own, which a node may lack.
  */
 static void
-add_resource(const struct cib *c, const struct xml_node *resource, struct findings *ret)
+add_resource(const struct cib *c, const struct service *s, const struct xml_node *resource,
+             struct findings *ret)
 {
     OCF_FREE const struct xml_node **pairs = xml_select_all(resource, "instance_attributes/nvpair");
     const char *root = getenv("OCF_ROOT");
@@ -144,7 +146,7 @@ add_resource(const struct cib *c, const struct xml_node *resource, struct findin
     char agent[PATH_MAX];
 
     if (resource_is_generic_service(c, resource)) {
-        add_scripts(c, resource, ret);
+        add_scripts(c, s, resource, ret);
         add_owner(c, resource, ret);
     }
     if ((resource_is_own(c, resource) && !is_database) ||
@@ -163,7 +165,7 @@ add_resource(const struct cib *c, const struct xml_node *resource, struct findin
         node_add_file("file", server, resource_id(resource), ret);
     }
     for (size_t i = 0; pairs[i] != nullptr; i++) {
-        if (is_installed(c, cib_attribute(pairs[i], "name"), cib_attribute(pairs[i], "value"))) {
+        if (is_installed(c, s, cib_attribute(pairs[i], "name"), cib_attribute(pairs[i], "value"))) {
             node_add_file("file", cib_attribute(pairs[i], "value"), resource_id(resource), ret);
         }
     }
@@ -212,7 +214,9 @@ node_check(const struct cib *c, struct aws_client *client, struct deadline d, st
 {
     const struct watchdog_node node = watchdog_node_read("/etc");
     OCF_FREE const struct xml_node **all = resource_primitives(c->resources);
+    struct services services = {};
 
+    services_collect(c, &services);
     watchdog_check(c, &node, ret);
     volume_settings_check(c, ret);
     add_fact("version", "ocf-aws", version_text, "", ret);
@@ -222,10 +226,11 @@ node_check(const struct cib *c, struct aws_client *client, struct deadline d, st
         node_add_file("file", COROSYNC_CONF, "", ret);
     }
     for (size_t i = 0; all[i] != nullptr; i++) {
-        add_resource(c, all[i], ret);
+        add_resource(c, services_containing(c, &services, resource_id(all[i])), all[i], ret);
         system_services_check(c, all[i], "", ret);
         add_database_agent(c, all[i], ret);
         hana_hook_check(c, all[i], d, ret);
         drbd_handler_check(c, all[i], DRBD_HANDLER_TRIAL, d, ret);
     }
+    services_done(&services);
 }

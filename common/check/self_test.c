@@ -73,7 +73,7 @@ is_excused(const struct service_check *x, const char *output)
          rest += strcspn(rest, " \":\n")) {
         OCF_FREE char *path = must_have(strndup(rest, strcspn(rest, " \":\n")));
 
-        if (service_moving_directory(x->cib, path) != nullptr) {
+        if (service_moving_directory(x->cib, x->service, path) != nullptr) {
             return true;
         }
     }
@@ -105,7 +105,7 @@ static void
 run_test(const struct service_check *x, const char *id, const struct test *t, struct findings *ret)
 {
     bool is_active = strcmp(x->active, x->node) == 0;
-    bool is_shared = service_moving_directory(x->cib, t->file) != nullptr;
+    bool is_shared = service_moving_directory(x->cib, x->service, t->file) != nullptr;
     OCF_BUF struct buf output = BUF_INIT_SECRET(CIB_OUTPUT_MAX);
     struct err e = {};
     int rc = 0;

@@ -81,9 +81,10 @@ void self_test_run(const struct service_check *x, const struct xml_node *resourc
 void nginx_list_facts(const struct service_check *x, const char *resource,
                       const char *configuration, struct findings *ret);
 
-/*! \brief Return the directory of a service's moving file system that has \p path, or nullptr.
+/*! \brief Return the directory of the file system with \p path if it moves with \p s, or nullptr.
  */
-const char *service_moving_directory(const struct cib *c, const char *path);
+const char *service_moving_directory(const struct cib *c, const struct service *s,
+                                     const char *path);
 
 /*! \brief Find the Corosync address of a node. Returns false if it is unknown. */
 bool service_node_address(const char *node, struct deadline d, struct addr *ret) OCF_MUST_CHECK;

@@ -35,19 +35,22 @@ struct look {
 };
 
 const char *
-service_moving_directory(const struct cib *c, const char *path)
+service_moving_directory(const struct cib *c, const struct service *s, const char *path)
 {
-    const struct xml_node *pair =
-        strchr(path, '\'') != nullptr
-            ? nullptr
-            : xml_select(c->resources,
-                         ".//*[@type='Filesystem'][not(ancestor::clone)]/instance_attributes/"
-                         "*[@name='directory']"
-                         "[starts-with('%s/', concat(@value, '/')) or starts-with('%s/', @value) "
-                         "and substring(@value, string-length(@value)) = '/']",
-                         path, path);
+    for (size_t i = 0; s != nullptr && i < s->n_members; i++) {
+        const char *directory = resource_parameter(c, s->members[i], "directory", "");
+        size_t len = strlen(directory);
 
-    return xml_attribute(pair, "value");
+        while (len > 0 && directory[len - 1] == '/') {
+            len--;
+        }
+        if (resource_has_type(c, s->members[i], "Filesystem") &&
+            !resource_is_cloned(s->members[i]) && len > 0 && strncmp(path, directory, len) == 0 &&
+            (path[len] == '/' || path[len] == '\0')) {
+            return directory;
+        }
+    }
+    return nullptr;
 }
 
 /* --- which paths --- */
@@ -243,8 +246,8 @@ moves(const struct look *l, const char *path)
 {
     OCF_FREE char *real = realpath(path, nullptr);
 
-    return service_moving_directory(l->x->cib, path) != nullptr ||
-           (real != nullptr && service_moving_directory(l->x->cib, real) != nullptr);
+    return service_moving_directory(l->x->cib, l->x->service, path) != nullptr ||
+           (real != nullptr && service_moving_directory(l->x->cib, l->x->service, real) != nullptr);
 }
 
 static void

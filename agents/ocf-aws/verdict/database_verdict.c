@@ -60,7 +60,8 @@ database_finding_applies(const struct overview *o, const char *node, const struc
 
     /* These are about files, so the database need not run. */
     if (IS_ANY(f, "database-stray", "rewound-records-saved", "socket-unprotected",
-               "program-missing", "programs-not-checked", "copy-cannot-serve")) {
+               "database-file-unusable", "program-missing", "programs-not-checked",
+               "copy-cannot-serve")) {
         return !is_active || !finding_is(f, "database-stray");
     }
     if (s == nullptr || s->state != SERVICE_RUNNING) {

@@ -41,6 +41,9 @@ concerns(const struct overview *o, const struct finding *f, const struct service
     if (finding_is(f, "node-in-maintenance") && strcmp(node, s->active) == 0) {
         return true;
     }
+    if (finding_is(f, "standby-cannot-follow")) {
+        return service_is_subject(o->cib, s, f) && strcmp(node, standby) != 0;
+    }
     /* One of three databases is not promoted without the other standby. */
     if ((finding_is(f, "database-restored") || finding_is(f, "database-stray")) &&
         finding_get(f, "needed")[0] != '\0') {

@@ -78,6 +78,7 @@ checks_answer(struct err *e)
     OCF_FINDINGS struct findings before = {};
     OCF_FINDINGS struct findings found = {};
     OCF_CIB struct cib c = {};
+    struct services services = {};
     struct err why = {};
 
     if (buf_read(&text, STDIN_FILENO) < 0) {
@@ -93,6 +94,8 @@ checks_answer(struct err *e)
     if (db.resource == nullptr) {
         return err_set(e, ERR_NOT_FOUND, "the request names no resource");
     }
+    services_collect(&c, &services);
+    db.service = services_containing(&c, &services, resource_id(db.resource));
     (void)findings_parse(&before, buf_str(&text));
     subject_describe(&db, deadline_in(&clock_system, nullptr, cib_number(request, "ms"), -1));
     if (check(&db, cib_is(request, "due", "1"), &found, &why) < 0) {
@@ -104,6 +107,7 @@ checks_answer(struct err *e)
                 why.text);
     }
     sql_close(&db.session);
+    services_done(&services);
     validation_print(&found);
     return 0;
 }

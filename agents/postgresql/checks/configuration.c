@@ -11,31 +11,11 @@
 #include <net/if.h>
 #include <netdb.h>
 
-/* The entry of each setting that counts, which is the last. */
-#define FILES                                                                                      \
-    "WITH file AS (SELECT DISTINCT ON (lower(name)) lower(name) AS key, setting AS entry, "        \
-    "sourcefile || ':' || sourceline AS place FROM pg_file_settings "                              \
-    "ORDER BY lower(name), seqno DESC) "
-
-/*
- * pg_file_settings also has an error for a valid value that needs a restart. Reading that view sets
- * pending_restart for this connection, which tells the two apart.
- */
-static const char reading_query[] = "SELECT FROM pg_file_settings WHERE seqno < 0";
-static const char errors_query[] =
-    FILES "SELECT coalesce(sourcefile || ':' || sourceline, current_setting('config_file')) "
-          "FROM pg_file_settings f WHERE error NOT LIKE '%without restarting%' AND NOT EXISTS "
-          "(SELECT FROM pg_settings s WHERE lower(s.name) = lower(f.name) AND pending_restart) "
-          "UNION SELECT coalesce(to_jsonb(r) ->> 'file_name', current_setting('hba_file')) "
-          "|| ':' || line_number FROM pg_hba_file_rules r WHERE error IS NOT NULL OR type IS NULL "
-          "UNION SELECT current_setting('hba_file') "
-          "WHERE NOT EXISTS (SELECT FROM pg_hba_file_rules) "
-          "UNION SELECT coalesce(named.place, tls.place) "
-          "FROM file tls, pg_settings s LEFT JOIN file named ON named.key = s.name "
-          "WHERE tls.key = 'ssl' AND tls.entry ~* '^(on|t|y|1)' "
-          "AND s.name IN ('ssl_cert_file', 'ssl_key_file') "
-          "AND (pg_stat_file(coalesce(named.entry, s.boot_val), true)).size IS NULL "
-          "ORDER BY 1 LIMIT 5 ";
+static const char wrong_rules_query[] =
+    "SELECT coalesce(to_jsonb(r) ->> 'file_name', current_setting('hba_file')) "
+    "|| ':' || line_number FROM pg_hba_file_rules r WHERE error IS NOT NULL OR type IS NULL "
+    "UNION SELECT current_setting('hba_file') WHERE NOT EXISTS (SELECT FROM pg_hba_file_rules) "
+    "ORDER BY 1 LIMIT 5";
 
 /* These belong to a role or to a node. */
 #define OWN_SETTINGS                                                                               \
@@ -50,7 +30,7 @@ static const char errors_query[] =
 
 #define ALWAYS_LISTED DATABASE_LIMITS "|listen_addresses|port"
 
-static const char settings_query[] = FILES
+static const char settings_query[] = SETTINGS_IN_FILES
     "SELECT name, CASE WHEN name !~ '^(" ALWAYS_LISTED ")$' "
     "AND setting IS NOT DISTINCT FROM boot_val THEN '' "
     "WHEN is_public THEN current_setting(name) ELSE '****' END, "
@@ -157,11 +137,10 @@ check_configuration(const struct subject *db, struct findings *ret, struct err *
 {
     OCF_ROWS struct rows *errors = nullptr;
 
-    TRY(subject_ask(db, reading_query, nullptr, e));
-    TRY(subject_ask(db, errors_query, &errors, e));
+    TRY(check_start(db, ret, e));
+    TRY(subject_ask(db, wrong_rules_query, &errors, e));
     for (size_t row = 0; row < rows_count(errors); row++) {
-        FINDING(ret, "database-file-wrong", "resource", db->id, "database", db->node, "place",
-                rows_get(errors, row, 0));
+        report_wrong_place(db, rows_get(errors, row, 0), ret);
     }
     TRY(add_facts(db, "database-setting", settings_query, MORE("next"), ret, e));
     if (!db->is_replicated) {

@@ -14,26 +14,13 @@
 
 #define NEEDS "database-needs"
 
-/* The settings count as the files have them. A library may be named with or without its suffix. */
-static const char needs_query[] =
-    "WITH next AS (SELECT DISTINCT ON (lower(name)) lower(name) AS name, setting "
-    "FROM pg_file_settings ORDER BY lower(name), seqno DESC), "
-    "library AS (SELECT replace(CASE WHEN entry LIKE '%/%' THEN entry ELSE '$libdir/' || entry "
-    "END, "
-    "'$libdir', (SELECT setting FROM pg_config WHERE name = 'PKGLIBDIR')) AS path "
-    "FROM next, regexp_split_to_table(setting, ',') item, btrim(item, ' \"') entry "
-    "WHERE name LIKE '%\\_preload\\_libraries' AND entry <> '') "
-    "SELECT path || suffix FROM library, unnest(ARRAY['', '.so']) suffix "
-    "UNION SELECT setting FROM next WHERE name ~ '^(hba|ident|ssl_[a-z_]*)_file$' "
-    "UNION SELECT sourcefile FROM pg_file_settings ORDER BY 1 LIMIT 50";
-
 /* Whether each node that gets the service gets this path with it. */
 static bool
 moves(const struct subject *db, const char *path)
 {
     OCF_FREE char *real = realpath(path, nullptr);
 
-    return real != nullptr && service_moving_directory(db->cib, real) != nullptr;
+    return real != nullptr && service_moving_directory(db->cib, db->service, real) != nullptr;
 }
 
 void
@@ -53,12 +40,14 @@ list_needs(const struct subject *db, struct findings *ret, struct err *e)
 {
     OCF_ROWS struct rows *rows = nullptr;
 
-    TRY(subject_ask(db, needs_query, &rows, e));
+    TRY(start_list_files(db, &rows, e));
     for (size_t row = 0; row < rows_count(rows) && moves(db, db->server.data); row++) {
-        const char *path = rows_get(rows, row, 0);
+        const char *path = rows_get(rows, row, START_PATH);
+        const bool is_key = rows_is_true(rows, row, START_IS_KEY);
 
-        if (path[0] == '/' && file_exists(&db->server, path) && !moves(db, path)) {
-            FINDING(ret, "fact", "kind", NEEDS, "name", path, "value", "", "resource", db->id);
+        if (start_can_use(&db->server, path, is_key) && !moves(db, path)) {
+            FINDING(ret, "fact", "kind", NEEDS, "name", path, "value", is_key ? "key" : "",
+                    "resource", db->id);
         }
     }
     return 0;
@@ -78,10 +67,13 @@ look_for_needs(void *arg, const char *, const char *text)
         report_parse(text, &r) ? report_find(&r, PART_DATABASE, s->db->id) : nullptr;
 
     for (size_t i = 0; p != nullptr && i < p->findings.n; i++) {
-        const char *path = finding_get(&p->findings.items[i], "name");
+        const struct finding *f = &p->findings.items[i];
+        const char *path = finding_get(f, "name");
 
-        if (database_is_fact(&p->findings.items[i], NEEDS) && !file_exists(&s->db->server, path)) {
-            FINDING(s->found, "program-missing", "resource", s->db->id, "program", path);
+        if (database_is_fact(f, NEEDS) &&
+            !start_can_use(&s->db->server, path, finding_get(f, "value")[0] != '\0')) {
+            FINDING(s->found, "database-file-unusable", "resource", s->db->id, "file", path, "user",
+                    s->db->server.user);
         }
     }
 }

@@ -19,10 +19,14 @@ static const char waiting_query[] =
     "OR EXISTS (SELECT FROM pg_stat_activity "
     "WHERE wait_event = 'SyncRep' AND query_start < now() - interval '10s')";
 
-/* The second column says that a standby has more to replay than a promotion has time for. */
+/*
+ * The second column says that a standby has more to replay than a promotion has time for. The third
+ * says that two servers have its name. The connection of a lost node has been silent for longer.
+ */
 static const char standbys_query[] =
     "SELECT lower(application_name), "
-    "bool_or(pg_current_wal_flush_lsn() - replay_lsn > pg_size_bytes('256MB')) "
+    "bool_or(pg_current_wal_flush_lsn() - replay_lsn > pg_size_bytes('256MB')), "
+    "count(*) > 1 AND min(reply_time) > max(backend_start) "
     "FROM pg_stat_replication WHERE state = 'streaming' GROUP BY 1";
 
 /* The role is open unless a rule rejects it elsewhere, and plain if a rule needs no TLS. */
@@ -58,7 +62,9 @@ check_commits(const struct subject *db, struct findings *ret, struct err *e)
         while (row < rows_count(standbys) && strcasecmp(rows_get(standbys, row, 0), node) != 0) {
             row++;
         }
-        if (rows_is_true(standbys, row, 1)) {
+        if (rows_is_true(standbys, row, 2)) {
+            FINDING(ret, "standby-has-twin", "resource", db->id, "node", node);
+        } else if (rows_is_true(standbys, row, 1)) {
             FINDING(ret, "standby-far-behind", "resource", db->id, "node", node);
         } else if (row == rows_count(standbys) && strcmp(node, db->node) != 0) {
             FINDING(ret, "standby-not-replicating", "resource", db->id, "node", node, "port", port);

@@ -17,15 +17,13 @@
     "WHERE (pg_stat_file('%1$s', true)).size > 0 "                                                 \
     "AND NOT EXISTS (SELECT FROM pg_file_settings WHERE sourcefile = '%1$s') LIMIT 1"
 
-/* See passive_show_rules(). */
+/* See passive_show_rules(). A file that a rule names is in the data directory for a takeover. */
 static const char passive_query[] =
     "SELECT 'pg_hba.conf:' || line_number - (SELECT min(line_number) FROM pg_hba_file_rules "
     "WHERE type = 'host' AND database = '{all}' AND user_name = '{all}') "
-    "FROM pg_hba_file_rules WHERE error IS NOT NULL "
-    "UNION ALL SELECT sourcefile || ':' || sourceline FROM pg_file_settings "
-    "WHERE error IS NOT NULL AND error NOT LIKE '%without restarting%' "
-    "AND lower(name) NOT IN (SELECT lower(name) FROM pg_settings WHERE context = 'postmaster') "
-    "LIMIT 1";
+    "FROM pg_hba_file_rules WHERE error IS NOT NULL AND (pg_stat_file(substring(split_part(error, "
+    "regexp_replace(current_setting('hba_file'), '[^/]*$', ''), 2) FROM '^[^\"]+'), true)).size "
+    "IS NULL LIMIT 1";
 
 int
 check_source(const struct subject *db, struct findings *ret, struct err *e)
@@ -42,5 +40,5 @@ check_source(const struct subject *db, struct findings *ret, struct err *e)
         FINDING(ret, is_passive ? "copy-cannot-serve" : "database-would-not-follow", "resource",
                 db->id, "database", db->node, "place", rows_get(rows, 0, 0), "shared", "1");
     }
-    return 0;
+    return is_passive ? check_start(db, ret, e) : 0;
 }

@@ -77,6 +77,9 @@ static const char state_query[] =
 
     "UNION ALL SELECT 'replayer', pid::text FROM pg_stat_activity WHERE backend_type = 'startup' "
 
+    "UNION ALL SELECT 'held', '' FROM pg_settings WHERE name = 'recovery_min_apply_delay' "
+    "AND CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused() OR setting::int > 10000 END "
+
     "UNION ALL SELECT CASE WHEN pg_is_wal_replay_paused() THEN 'paused' "
     "WHEN current_setting('recovery_min_apply_delay', true) <> '0' THEN 'delayed' "
     "WHEN received IS NULL OR pg_last_wal_replay_lsn() >= received THEN '' "
@@ -151,6 +154,16 @@ check_slots(const struct subject *db, struct findings *ret, struct err *e)
     return 0;
 }
 
+/* A standby connects to a new source only when it has replayed all that it has. */
+static void
+report_held(const struct subject *db, struct findings *ret)
+{
+    if (known_postgresql_needs_standby(db->cib, db->resource)) {
+        FINDING(ret, "standby-cannot-follow", "resource", db->id, "database", db->node, "node",
+                db->node);
+    }
+}
+
 /* The standby has WAL that it has not replayed. Only a second look tells whether it is stuck. */
 static void
 check_progress(const struct subject *db, const char *position, struct findings *ret)
@@ -167,6 +180,7 @@ check_progress(const struct subject *db, const char *position, struct findings *
     if (now_s >= seen_s + STALL_S) {
         FINDING(ret, "standby-replay-stuck", "resource", db->id, "node", db->node, "position",
                 position);
+        report_held(db, ret);
     }
 }
 
@@ -221,8 +235,11 @@ report_row(const struct subject *db, const char *what, const char *value, struct
         FINDING(ret, "standby-replay-paused", "resource", db->id, "node", db->node);
     } else if (strcmp(what, "replayer") == 0 && is_stopped(value)) {
         FINDING(ret, "standby-replay-stopped", "resource", db->id, "node", db->node, "pid", value);
+        report_held(db, ret);
     } else if (strcmp(what, "delayed") == 0) {
         FINDING(ret, "standby-replay-delayed", "resource", db->id, "node", db->node);
+    } else if (strcmp(what, "held") == 0) {
+        report_held(db, ret);
     } else if (strcmp(what, "behind") == 0) {
         check_progress(db, value, ret);
     }

@@ -5,6 +5,7 @@
 #include "check/database.h"
 #include "cluster/known_services.h"
 #include "cluster/resources.h"
+#include "cluster/services.h"
 #include "server/replication.h"
 #include "server/sql.h"
 
@@ -12,6 +13,7 @@
 struct subject {
     const struct cib *cib;
     const struct xml_node *resource;
+    const struct service *service; /* nullptr if the resource belongs to none */
     const char *id;
     const char *node;
     bool is_replicated;
@@ -24,6 +26,12 @@ struct subject {
 };
 
 constexpr int QUERY_MS = 5000;
+
+/* The entry of each setting that counts, which is the last. */
+#define SETTINGS_IN_FILES                                                                          \
+    "WITH file AS (SELECT DISTINCT ON (lower(name)) lower(name) AS key, setting AS entry, "        \
+    "sourcefile || ':' || sourceline AS place FROM pg_file_settings "                              \
+    "ORDER BY lower(name), seqno DESC) "
 
 #define PARAMETER(db, name, otherwise)                                                             \
     resource_parameter((db)->cib, (db)->resource, (name), (otherwise))
@@ -38,6 +46,17 @@ int subject_open(const struct subject *db, const char *database, struct session 
 /*! \brief Run a query in db->session. */
 int subject_ask(const struct subject *db, const char *query, struct rows **ret,
                 struct err *e) OCF_MUST_CHECK;
+
+enum start_column { START_PATH, START_PLACE, START_IS_KEY };
+
+/*! \brief List the files that the next start opens, and the places that name them. */
+int start_list_files(const struct subject *db, struct rows **ret, struct err *e) OCF_MUST_CHECK;
+
+/*! \brief Whether the server could read a file, and would accept the owner and mode of a key. */
+bool start_can_use(const struct server *s, const char *path, bool is_key);
+
+/*! \brief Report a place in the files of the server with which it would not start. */
+void report_wrong_place(const struct subject *db, const char *place, struct findings *ret);
 
 /* The checks. Each appends its findings to `ret`. */
 
@@ -56,6 +75,9 @@ int check_replication(const struct subject *db, struct findings *ret, struct err
 /*! \brief Check connections, replay and free space. */
 int check_state(const struct subject *db, struct findings *ret, struct err *e) OCF_MUST_CHECK;
 
+/*! \brief Report wrong settings, and those that name a file which the server cannot use. */
+int check_start(const struct subject *db, struct findings *ret, struct err *e) OCF_MUST_CHECK;
+
 /*! \brief Report errors in the configuration files, and list settings and access rules. */
 int check_configuration(const struct subject *db, struct findings *ret,
                         struct err *e) OCF_MUST_CHECK;
@@ -69,7 +91,7 @@ void check_place(const struct subject *db, const char *directory, struct finding
 /*! \brief List the files outside its disk without which the database does not start. */
 int list_needs(const struct subject *db, struct findings *ret, struct err *e) OCF_MUST_CHECK;
 
-/*! \brief Report those that another node has listed, and this one lacks. */
+/*! \brief Report those that another node has listed, and this one lacks or cannot use. */
 int check_needs(const struct subject *db, struct findings *ret, struct err *e) OCF_MUST_CHECK;
 
 /*! \brief List the unlogged tables that have data, and the logical slots. */

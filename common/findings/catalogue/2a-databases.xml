@@ -242,6 +242,13 @@
     <remedy-ja>追い付くのを待つ。追い付かない場合は、稼働系の pg_stat_replication で受信と適用のどちらが遅いかを確認する</remedy-ja>
     <page>operate/postgresql.md#what-the-checks-compare</page>
   </finding>
+  <finding id="standby-has-twin" scope="resource" severity="error" failover="impossible">
+    <cause>a second server replicates {resource} under the name of {node}, and confirms commits that {node} may lack</cause>
+    <cause-ja>別のサーバーが {node} の名前で {resource} をレプリケーションしており、{node} にないかもしれないコミットに応答しています</cause-ja>
+    <remedy>stop that server, or give it a primary_conninfo with another application_name; pg_stat_replication on the active node shows its address</remedy>
+    <remedy-ja>そのサーバーを停止するか、別の application_name を持つ primary_conninfo を設定する。アドレスは稼働系の pg_stat_replication で確認できる</remedy-ja>
+    <page>operate/postgresql.md#backups</page>
+  </finding>
   <finding id="standby-replay-paused" scope="resource" severity="warning" failover="impossible">
     <cause>the replay of {resource} on {node} is paused, so its backlog grows</cause>
     <cause-ja>{node} の {resource} は WAL の適用が一時停止しており、未適用分が増え続けます</cause-ja>
@@ -259,6 +266,13 @@
     <cause-ja>{node} の {resource} で WAL を適用するプロセスが、シグナルまたはデバッガーによって停止しています</cause-ja>
     <remedy>end the debugger, or let the process continue with kill -CONT {pid} on {node}</remedy>
     <remedy-ja>デバッガーを終了するか、{node} で kill -CONT {pid} を実行してプロセスを再開する</remedy-ja>
+  </finding>
+  <finding id="standby-cannot-follow" scope="resource" severity="warning" failover="impossible">
+    <cause>after a failover to another standby, commits of {resource} would wait until {node} has replayed its backlog</cause>
+    <cause-ja>別の待機系にフェイルオーバーすると、{node} が未適用の WAL を適用し終えるまで {resource} のコミットが待たされます</cause-ja>
+    <remedy>let the replay on {node} go on without a pause or a delay, as its other finding says</remedy>
+    <remedy-ja>{node} の他の項目の説明に従い、一時停止や遅延のない状態で WAL を適用させる</remedy-ja>
+    <page>operate/postgresql.md#what-the-checks-compare</page>
   </finding>
   <finding id="standby-replay-delayed" scope="resource" severity="warning">
     <cause>recovery_min_apply_delay holds back the replay of {resource} on {node}, so a promotion would have to catch up first</cause>
@@ -333,15 +347,15 @@
   <finding id="database-file-wrong" scope="resource" severity="warning">
     <cause>{resource} on {database} would not start again, because of an error at {place}</cause>
     <cause-ja>{place} に誤りがあるため、{database} の {resource} は再起動できません</cause-ja>
-    <remedy>correct it, and reload; the views pg_file_settings and pg_hba_file_rules show the error, unless a file for TLS is missing</remedy>
-    <remedy-ja>修正してリロードする。TLS 用ファイルの欠落以外は、ビュー pg_file_settings と pg_hba_file_rules でエラーを確認できる</remedy-ja>
+    <remedy>correct it, and reload; the views pg_file_settings and pg_hba_file_rules show the error, unless the line names a library or a file for TLS that the database cannot use</remedy>
+    <remedy-ja>修正してリロードする。その行が指すライブラリや TLS 用ファイルを使えない場合を除き、ビュー pg_file_settings と pg_hba_file_rules でエラーを確認できる</remedy-ja>
     <page>operate/postgresql.md#changing-settings</page>
   </finding>
   <finding id="standby-file-wrong" scope="resource" severity="warning" failover="impossible" presumed="yes">
     <cause>{resource} on {node} cannot reload or restart, because of an error at {place}</cause>
     <cause-ja>{place} に誤りがあるため、{node} の {resource} はリロードも再起動もできません</cause-ja>
-    <remedy>correct it, and reload; the views pg_file_settings and pg_hba_file_rules show the error, unless a file for TLS is missing</remedy>
-    <remedy-ja>修正してリロードする。TLS 用ファイルの欠落以外は、ビュー pg_file_settings と pg_hba_file_rules でエラーを確認できる</remedy-ja>
+    <remedy>correct it, and reload; the views pg_file_settings and pg_hba_file_rules show the error, unless the line names a library or a file for TLS that the database cannot use</remedy>
+    <remedy-ja>修正してリロードする。その行が指すライブラリや TLS 用ファイルを使えない場合を除き、ビュー pg_file_settings と pg_hba_file_rules でエラーを確認できる</remedy-ja>
     <page>operate/postgresql.md#changing-settings</page>
   </finding>
   <finding id="database-would-close" scope="resource" severity="warning">
@@ -369,6 +383,13 @@
     <cause-ja>{resource} のデータが {database} の {directory} にあり、ディスクと共に移動しません</cause-ja>
     <remedy>move the tablespace or the WAL onto the disk</remedy>
     <remedy-ja>テーブル空間や WAL をディスク上に移す</remedy-ja>
+    <page>operate/postgresql.md#changing-settings</page>
+  </finding>
+  <finding id="database-file-unusable" scope="resource" severity="error" failover="impossible">
+    <cause>{resource} needs {file} for its start, which is missing on this node, or has the wrong owner or mode</cause>
+    <cause-ja>{resource} の起動に必要な {file} が、このノードにないか、所有者やモードが正しくありません</cause-ja>
+    <remedy>install or copy it as it is on the active node; {user} must be able to read it, and a private key must be closed to other users</remedy>
+    <remedy-ja>稼働系と同じ状態でインストールまたはコピーする。{user} が読み取れる必要があり、秘密鍵は他のユーザーが読めないようにする</remedy-ja>
     <page>operate/postgresql.md#changing-settings</page>
   </finding>
   <finding id="database-directory-missing" scope="resource" severity="error" failover="impossible">

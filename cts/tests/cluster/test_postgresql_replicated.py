@@ -245,6 +245,30 @@ def test_root_certificate_of_postgres_does_not_end_the_replication(lab, writer, 
             node.sh("umount ~postgres")
 
 
+def test_backup_that_is_started_beside_a_standby_confirms_no_commit(lab, nodes):
+    """It has the settings of the standby, and with them its source and its name."""
+    active, standby, *_ = nodes
+    ctl = "pg pg_ctl -s -D /srv/trial"
+    standby.sh(f"""install -d -o postgres -m 700 /srv/trial
+        pg env PGPASSFILE=/srv/postgresql-node/pgpass \\
+            pg_basebackup -h {standby.address} -U replicator -c fast -N -D /srv/trial
+        {ctl} -o '-p 5433 -c logging_collector=off' -l /srv/trial/trial.log start""")
+    try:
+        attempt = "grep -E 'started streaming|could not connect' /srv/trial/trial.log"
+        until(lambda: standby.attempt(attempt).stdout, SETTLE_S, "its first connection", 0.5)
+        assert active.sql("SELECT count(*) FROM pg_stat_replication") == str(len(nodes) - 1)
+        # A snapshot of the running standby has this link.
+        standby.sh(f"cp -a {DATA}/global/pgsql_tmp_ocf_aws /srv/trial/global")
+        until(
+            lambda: status.ask(lab, active.name, "check").finding("standby-has-twin"),
+            SETTLE_S,
+            "the finding",
+            1,
+        )
+    finally:
+        standby.sh(f"{ctl} -m immediate stop; rm -r /srv/trial")
+
+
 def test_promotion_does_not_wait_for_the_removal_of_spare_segments(nodes):
     """PostgreSQL would sync the directory for each of them, and log it at this level."""
     heir = nodes[1]
@@ -299,6 +323,17 @@ def test_standby_that_is_far_behind_cannot_take_over(lab, nodes):
     standby.sql("SELECT pg_reload_conf()")
 
 
+def test_delayed_standby_rules_out_a_failover_to_the_other_one(lab, nodes):
+    """Commits would wait for it, and it connects only when it has replayed all that it has."""
+    active, delayed, *others = nodes
+    with appended([delayed], "recovery_min_apply_delay = 1h"):
+        delayed.sql("SELECT pg_reload_conf()")
+        standbys = status.ask(lab, active.name, "check").services[CLONE]["standbys"]
+    delayed.sql("SELECT pg_reload_conf()")
+    expected = {delayed.name: "yes"} | {node.name: "no" for node in others}
+    assert {each["node"]: each["takeover"] for each in standbys} == expected
+
+
 def test_standby_that_has_paused_its_replay_does_not_block_a_failover(lab, writer, nodes):
     """It is the only one with the last commits."""
     active, paused, *others = nodes
@@ -329,7 +364,7 @@ def test_standby_takes_over_from_a_full_volume(lab, writer, nodes):
         heir = until(lambda: {active_node(lab)} - {active.name, None}, SETTLE_S, "a failover", 1)
         writer.wait_served_by(*heir)
     finally:
-        active.sh("mount -o remount,size=2G /srv/small")
+        active.sh("mount -o remount,size=4G /srv/small")
 
 
 def test_settings_from_before_the_upgrade_are_converted(lab, nodes):

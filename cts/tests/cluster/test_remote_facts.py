@@ -424,8 +424,12 @@ def findings(node):
         ("sed -i /ocf-aws-5432/d /srv/postgresql-node/node.conf", "include_if_exists"),
         (f"echo primary_conninfo = host >>{DATA}/postgresql.auto.conf", "primary_conninfo in"),
         (f"sed -i '2i host all app all scram-sha256' {DATA}/pg_hba.conf", 'pg_hba.conf:2"'),
+        (f"echo work_mem = 64 MB >>{DATA}/postgresql.auto.conf", "postgresql.auto.conf:"),
+        (f"echo shared_buffers = 4gb >>{DATA}/postgresql.auto.conf", "postgresql.auto.conf:"),
+        (f"echo include lost >>{DATA}/postgresql.auto.conf", "postgresql.auto.conf:"),
+        (f"echo shared_preload_libraries = no >>{DATA}/postgresql.conf", "postgresql.conf:"),
     ],
-    ids=["include", "conninfo", "rule"],
+    ids=["include", "conninfo", "rule", "syntax", "value", "lost-file", "library"],
 )
 def test_copy_tells_what_would_fail_its_takeover(pair, change, place):
     _active, copy = pair
@@ -433,6 +437,14 @@ def test_copy_tells_what_would_fail_its_takeover(pair, change, place):
     assert "copy-cannot-serve" not in findings(copy)
     copy.sh(change)
     until(lambda: copy.watch() and place in findings(copy), SETTLE_S, "the finding", 0.5)
+
+
+def test_copy_finds_the_file_that_a_rule_names_in_the_data_directory(pair):
+    _active, copy = pair
+    copy.sh(f"sed -i '2i host all @admins all scram-sha-256' {DATA}/pg_hba.conf")
+    until(lambda: copy.watch() and 'pg_hba.conf:2"' in findings(copy), SETTLE_S, "the finding", 0.5)
+    copy.sh(f"echo app | pg tee {DATA}/admins")
+    assert "copy-cannot-serve" not in findings(copy)
 
 
 def test_node_that_was_lost_in_a_rewind_is_copied_from_the_other_region(pair):
