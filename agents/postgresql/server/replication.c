@@ -37,6 +37,7 @@
 
 constexpr int CONNINFO_MAX = 4096;
 constexpr int SHORT_RECOVERY_MS = 2000;
+constexpr int CONFLICT_MS = 1000;
 constexpr int ASK_MS = 10000;
 
 /* PostgreSQL reuses ten spare segments for a new timeline. */
@@ -436,12 +437,32 @@ is_promoted(const struct server *s)
            !look.is_recovering;
 }
 
+/* The replay gives a query max_standby_streaming_delay, which may be for ever, also in a promotion.
+ */
+static bool
+is_promoted_despite_queries(const struct server *s)
+{
+    struct server limited = *s;
+
+    limited.deadline = deadline_cap(s->deadline, ASK_MS);
+    (void)!sql_query(
+        &limited, nullptr,
+        "SELECT pg_terminate_backend(pid) FROM pg_stat_activity "
+        "WHERE backend_type = 'client backend' AND pid <> pg_backend_pid() "
+        "AND pg_is_in_recovery() AND state <> 'idle' AND EXISTS (SELECT FROM pg_stat_activity "
+        "WHERE backend_type = 'startup' AND (wait_event LIKE 'RecoveryConflict%' "
+        "OR wait_event_type IN ('Lock', 'BufferPin', 'Buffer')))",
+        nullptr, &(struct err){});
+    return is_promoted(s);
+}
+
 /* This is what pg_ctl does. It also reaches a standby that accepts no connection. */
 int
 replica_promote(const struct replica *r, const struct control *c, struct position end,
                 struct err *e)
 {
     const struct server *s = r->server;
+    struct server brief = *s;
 
     move_spare_segments(s, c, end);
     {
@@ -454,5 +475,9 @@ replica_promote(const struct replica *r, const struct control *c, struct positio
         }
     }
     server_signal(s, SIGUSR1);
-    return server_await(s, is_promoted, e);
+    brief.deadline = deadline_cap(s->deadline, CONFLICT_MS);
+    if (server_await(&brief, is_promoted, &(struct err){}) == 0) {
+        return 0;
+    }
+    return server_await(s, is_promoted_despite_queries, e);
 }

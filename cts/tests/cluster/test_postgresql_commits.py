@@ -224,6 +224,20 @@ class TestTwoNodes:
         two.check()
         change_setting(lab, standby, "recovery_target_name", "DEFAULT")
 
+    def test_query_on_the_standby_does_not_hold_up_its_promotion(self, two: Cluster) -> None:
+        lab, (active, standby) = two.lab, two.roles()
+        change_setting(lab, standby, "max_standby_streaming_delay", "-1")
+        sql(lab, active, "SET synchronous_commit = remote_apply; CREATE TABLE read AS SELECT 1")
+        report = "pg psql -h /tmp -c 'SELECT pg_sleep(3600) FROM read' >/dev/null 2>&1 </dev/null &"
+        Node(lab, standby).sh(report)
+        sleeps = "SELECT 1 FROM pg_stat_activity WHERE wait_event = 'PgSleep'"
+        until(lambda: sql(lab, standby, sleeps), SETTLE_S, "the query", 0.5)
+        sql(lab, active, "DROP TABLE read")
+        lab.exec(active, "sh", "-ec", CRASH)
+        until(lambda: active_node(lab) == standby, SETTLE_S, f"{standby} to be promoted", 1)
+        assert [each for each in failures(lab) if "promote" in each["op_key"]] == []
+        change_setting(lab, two.check(), "max_standby_streaming_delay", "DEFAULT")
+
     def test_standby_takes_over_without_the_last_checkpoint(self, two: Cluster) -> None:
         lab, (active, standby) = two.lab, two.roles()
         two.commit(active)
