@@ -8,162 +8,16 @@
 #include "base/version.h"
 #include "check/senders.h"
 #include "cli/commands.h"
+#include "cli/help.h"
 #include "setup/setup.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <getopt.h>
 #include <stdio.h>
 
-constexpr int HELP_COLUMN = 24;
-
-/* Every command accepts these. */
-#define COMMON_OPTIONS (TAKES(VERBOSE) | TAKES(HELP) | TAKES(VERSION))
-
 #define ROW_OF(name) &command_##name,
-static const struct command *const commands[] = {EACH_COMMAND(ROW_OF)};
-
-static const struct {
-    const char *name;
-    const char *letter;
-    const char *value;
-    const char *summary[2];
-} options[N_OPTIONS] = {
-    [OPTION_VERBOSE] = {"verbose",
-                        "-v,",
-                        "",
-                        {"also each route and record, or what has passed",
-                         "ルートやレコード、正常な項目も表示する"}},
-    [OPTION_BRIEF] = {"brief",
-                      "",
-                      "",
-                      {"only a line for each problem", "問題だけを 1 件につき 1 行で表示する"}},
-    [OPTION_JSON] = {"json", "", "", {"for programs", "JSON で出力する"}},
-    [OPTION_PROMETHEUS] = {"prometheus",
-                           "",
-                           "",
-                           {"for the text files of the node exporter",
-                            "node exporter のテキストファイル形式で出力する"}},
-    [OPTION_FROM] = {"from",
-                     "",
-                     "=FILE",
-                     {"show the cluster of a report",
-                      "report の出力からクラスターの状態を表示する"}},
-    [OPTION_REPAIRED] = {"repaired",
-                         "",
-                         "",
-                         {"failed starts would succeed now, so forget them",
-                          "修復済みとして、起動失敗の記録を消す"}},
-    [OPTION_SCRIPT_OUTPUT] = {"script-output",
-                              "",
-                              "",
-                              {"also what your scripts have printed, which may be secret",
-                               "スクリプトの出力も含める (機密情報に注意)"}},
-    [OPTION_TO] = {"to", "", "=NODE", {"the node that is to take over", "切り替え先のノード"}},
-    [OPTION_ALL] = {"all",
-                    "",
-                    "",
-                    {"all services, for a shutdown",
-                     "すべてのサービスを対象にする (全体の停止用)"}},
-    [OPTION_DRY_RUN] = {"dry-run",
-                        "",
-                        "",
-                        {"check and show the steps; change nothing",
-                         "確認して手順を表示するだけで、何も変更しない"}},
-    [OPTION_TIMEOUT] = {"timeout",
-                        "",
-                        "=TIME",
-                        {"how long to wait, such as 90s; default 30min",
-                         "待ち時間の上限 (例: 90s、既定は 30min)"}},
-    [OPTION_FORCE] = {"force",
-                      "",
-                      "",
-                      {"accept the risk that a refusal has named",
-                       "拒否の際に示されたリスクを受け入れる"}},
-    [OPTION_YES] = {"yes",
-                    "",
-                    "",
-                    {"do not ask before data is erased, lost or converted",
-                     "データの消去、放棄、変換の前に確認しない"}},
-    [OPTION_SECRET] = {"secret",
-                       "",
-                       "=FILE",
-                       {"give the disk the shared secret in this file",
-                        "このファイルの共有シークレットをディスクに設定する"}},
-    [OPTION_TEST] = {"test", "", "", {"send a test message", "テストメッセージを送信する"}},
-    [OPTION_HELP] = {"help", "-h,", "", {"this text", "この説明を表示する"}},
-    [OPTION_VERSION] = {"version", "", "", {"the version of ocf-aws", "バージョンを表示する"}},
-};
-
-/* List the commands for operators that take all of some options. */
-static void
-list_commands(unsigned wanted, struct buf *ret)
-{
-    for (size_t i = 0; i < ARRAY_LEN(commands); i++) {
-        if (commands[i]->summary[0] != nullptr && (commands[i]->options & wanted) == wanted) {
-            BUF_CAT(ret, ret->len == 0 ? "" : ", ", commands[i]->name);
-        }
-    }
-}
-
-static void
-add_command(struct terminal *t, const struct command *c)
-{
-    OCF_BUF struct buf usage = BUF_INIT(FINDING_TEXT_MAX);
-
-    BUF_CAT(&usage, "  ", c->name, " ", c->argument[t->language]);
-    terminal_add(t, SEVERITY_NOTE, buf_str(&usage), HELP_COLUMN);
-    BUF_CAT(&t->text, c->summary[t->language], "\n");
-}
-
-static void
-add_option(struct terminal *t, unsigned id)
-{
-    OCF_BUF struct buf usage = BUF_INIT(FINDING_TEXT_MAX);
-    OCF_BUF struct buf users = BUF_INIT(FINDING_TEXT_MAX);
-
-    list_commands(1U << id, &users);
-    if (users.len > 0 || (COMMON_OPTIONS & (1U << id)) != 0) {
-        buf_addf(&usage, "  %3s --%s%s", options[id].letter, options[id].name, options[id].value);
-        terminal_add(t, SEVERITY_NOTE, buf_str(&usage), HELP_COLUMN);
-        BUF_CAT(&t->text, buf_str(&users), users.len > 0 ? ": " : "",
-                options[id].summary[t->language], "\n");
-    }
-}
-
-static void
-add_help(struct terminal *t)
-{
-    static const struct command setup = {
-        .name = "setup",
-        .summary = {"write the scripts that protect a service; see: ocf-aws setup --help",
-                    "サービスを保護するスクリプトを作成する (ocf-aws setup --help)"}};
-    static const struct command watchdog = {
-        .name = "watchdog",
-        .summary = {"set up sbd on this node, or show its timeouts",
-                    "このノードの sbd を設定する、またはそのタイムアウトを表示する"}};
-
-    SAY(t,
-        "Usage: ocf-aws COMMAND [OPTION]...\n"
-        "Shows whether clients are served, and whether a failover would work now.\n\n",
-        "使い方: ocf-aws コマンド [オプション]...\n"
-        "クライアントがサービスを利用できるか、今フェイルオーバーが成功するかを表示します。\n\n");
-    add_command(t, &setup);
-    add_command(t, &watchdog);
-    for (size_t i = 0; i < ARRAY_LEN(commands); i++) {
-        if (commands[i]->summary[0] != nullptr) {
-            add_command(t, commands[i]);
-        }
-    }
-    buf_adds(&t->text, "\n");
-    for (unsigned id = 0; id < N_OPTIONS; id++) {
-        add_option(t, id);
-    }
-    SAY(t,
-        "\nExit status: 0 all well, 1 warning, 2 critical, 3 unknown.\n"
-        "Of a change: 0 done, 1 refused, 2 begun but not complete, 3 wrong call.\n",
-        "\n終了コード: 0 正常、1 警告、2 異常、3 不明\n"
-        "変更コマンドでは: 0 完了、1 拒否、2 着手したが未完了、3 呼び出しの誤り\n");
-}
+static const struct command *const commands[] = {EACH_COMMAND(ROW_OF) nullptr};
 
 static enum status
 read_options(struct terminal *t, int argc, char **argv, struct call *ret)
@@ -174,7 +28,8 @@ read_options(struct terminal *t, int argc, char **argv, struct call *ret)
     unsigned n_views = 0;
 
     for (int id = 0; id < N_OPTIONS; id++) {
-        known[id] = (struct option){options[id].name, options[id].value[0] != '\0', nullptr, id};
+        known[id] =
+            (struct option){option_rows[id].name, option_rows[id].value[0] != '\0', nullptr, id};
     }
     for (int id = 0; (id = getopt_long(argc, argv, "vh", known, nullptr)) != -1;) {
         id = id == 'v' ? OPTION_VERBOSE : id;
@@ -198,12 +53,12 @@ find_command(struct terminal *t, const char *name)
 {
     OCF_BUF struct buf names = BUF_INIT(FINDING_TEXT_MAX);
 
-    for (size_t i = 0; i < ARRAY_LEN(commands); i++) {
+    for (size_t i = 0; commands[i] != nullptr; i++) {
         if (strcmp(name, commands[i]->name) == 0) {
             return commands[i];
         }
     }
-    list_commands(0, &names);
+    help_list_commands(commands, 0, &names);
     (void)FAIL(t, STATUS_UNKNOWN, "\"%s\" is no command; allowed are setup, %s",
                "\"%s\" というコマンドはありません。指定できるコマンド: setup, %s", name,
                buf_str(&names));
@@ -217,23 +72,59 @@ run_command(struct terminal *t, const struct command *c, char **words, struct ca
     call->argument = c->argument[0] == nullptr ? nullptr : words[0];
     words += call->argument != nullptr;
     if (words[0] != nullptr) {
-        return FAIL(t, STATUS_UNKNOWN, "\"%s\" is one argument too many; see: ocf-aws --help",
-                    "余分な引数 \"%s\" があります。ocf-aws --help を参照してください", words[0]);
+        return FAIL(t, STATUS_UNKNOWN, "\"%s\" is one argument too many; see: ocf-aws %s --help",
+                    "余分な引数 \"%s\" があります。ocf-aws %s --help を参照してください", words[0],
+                    c->name);
     }
     if (call->argument == nullptr && c->argument[0] != nullptr && c->argument[0][0] != '[') {
-        return FAIL(t, STATUS_UNKNOWN, "%s needs the argument %s; see: ocf-aws --help",
-                    "%s には%sの指定が必要です。ocf-aws --help を参照してください", c->name,
-                    c->argument[t->language]);
+        return FAIL(t, STATUS_UNKNOWN, "%s needs the argument %s; see: ocf-aws %s --help",
+                    "%s には%sの指定が必要です。ocf-aws %s --help を参照してください", c->name,
+                    c->argument[t->language], c->name);
     }
     for (unsigned id = 0; id < N_OPTIONS; id++) {
-        if (call->option[id] != nullptr && ((c->options | COMMON_OPTIONS) & (1U << id)) == 0) {
+        if (call->option[id] != nullptr &&
+            ((command_options(c) | COMMON_OPTIONS) & (1U << id)) == 0) {
             return FAIL(t, STATUS_UNKNOWN,
-                        "%s does not have such an option: --%s; see: ocf-aws --help",
-                        "%s には --%s を指定できません。ocf-aws --help を参照してください", c->name,
-                        options[id].name);
+                        "%s does not have such an option: --%s; see: ocf-aws %s --help",
+                        "%s には --%s を指定できません。ocf-aws %s --help を参照してください",
+                        c->name, option_rows[id].name, c->name);
         }
     }
     return c->run(t, call);
+}
+
+/* The progress, also that of the programs which the command runs, goes to standard error. */
+static enum status
+run_for_program(struct terminal *t, const struct command *c, char **words, struct call *call)
+{
+    OCF_CLOSE int output = fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
+
+    if (output < 0 || dup2(STDERR_FILENO, STDOUT_FILENO) < 0) {
+        return FAIL(t, STATUS_UNKNOWN, "cannot print: %s", "出力できません: %s", strerror(errno));
+    }
+    t->has_colour = false;
+    const enum status status = run_command(t, c, words, call);
+
+    terminal_show(t);
+    (void)dup2(output, STDOUT_FILENO);
+    outcome_json(&t->outcome, c->name, status, call->option[OPTION_DRY_RUN] != nullptr, &t->text);
+    return status;
+}
+
+static enum status
+show_help(struct terminal *t, const char *name)
+{
+    const struct command *c = name == nullptr ? nullptr : find_command(t, name);
+
+    if (name != nullptr && c == nullptr) {
+        return STATUS_UNKNOWN;
+    }
+    if (c == nullptr || c->summary[0] == nullptr) {
+        help_for_all(t, commands);
+    } else {
+        help_for(t, c);
+    }
+    return STATUS_OK;
 }
 
 /* cron and monitoring agents have a PATH without the directory of Pacemaker's tools. */
@@ -263,9 +154,16 @@ run_with_parts(struct terminal *t,
 static enum status
 run(struct terminal *t, int argc, char **argv)
 {
+    static char help_option[] = "--help";
     const struct command *c = &command_status;
     struct call call = {};
 
+    /* These two read their own options. */
+    if (argc == 3 && strcmp(argv[1], "help") == 0 &&
+        (strcmp(argv[2], "setup") == 0 || strcmp(argv[2], "watchdog") == 0)) {
+        argv[1] = argv[2];
+        argv[2] = help_option;
+    }
     if (argc > 1 && strcmp(argv[1], "setup") == 0) {
         return run_with_parts(t, setup_run, argv + 2);
     }
@@ -280,10 +178,10 @@ run(struct terminal *t, int argc, char **argv)
     if (read_options(t, argc, argv, &call) != STATUS_OK) {
         return STATUS_UNKNOWN;
     }
-    if (call.option[OPTION_HELP] != nullptr ||
-        (optind < argc && strcmp(argv[optind], "help") == 0)) {
-        add_help(t);
-        return STATUS_OK;
+    const bool says_help = optind < argc && strcmp(argv[optind], "help") == 0;
+
+    if (says_help || call.option[OPTION_HELP] != nullptr) {
+        return show_help(t, argv[optind + says_help]);
     }
     if (call.option[OPTION_VERSION] != nullptr) {
         BUF_CAT(&t->text, version_text, "\n");
@@ -292,7 +190,12 @@ run(struct terminal *t, int argc, char **argv)
     if (optind < argc) {
         c = find_command(t, argv[optind++]);
     }
-    return c == nullptr ? STATUS_UNKNOWN : run_command(t, c, argv + optind, &call);
+    if (c == nullptr) {
+        return STATUS_UNKNOWN;
+    }
+    return c->changes && call.option[OPTION_JSON] != nullptr
+               ? run_for_program(t, c, argv + optind, &call)
+               : run_command(t, c, argv + optind, &call);
 }
 
 int
@@ -313,5 +216,6 @@ main(int argc, char **argv)
         status =
             FAIL(&t, STATUS_UNKNOWN, "cannot print: %s", "出力できません: %s", strerror(errno));
     }
+    outcome_done(&t.outcome);
     return (int)status;
 }

@@ -2,11 +2,13 @@
 """An operator who uses the commands of `ocf-aws` that change a cluster."""
 
 import contextlib
+import json
 import re
 import subprocess
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
+from typing import Any
 
 from lab.handle import Lab
 from lab.state import until
@@ -26,6 +28,14 @@ class Verbs(setup.Operator):
         done = self.attempt(node, "ocf-aws", *words)
         assert done.returncode == code, done.stdout
         return done.stdout
+
+    def outcome(self, node: str, *words: str) -> dict[str, Any]:
+        """Give a command with --json, and return its object."""
+        done = self.lab.exec(node, "ocf-aws", *words, "--json", check=False, timeout_s=600)
+        print(done.stderr)
+        outcome: dict[str, Any] = json.loads(done.stdout)
+        assert outcome["result"] == ("done", "refused", "incomplete", "error")[done.returncode]
+        return outcome
 
     def at_once(self, *words: str) -> list[str]:
         """Give the same command on all nodes."""

@@ -7,14 +7,15 @@
 enum status
 command_fail(struct terminal *t, enum status status, const char *format, ...)
 {
+    OCF_FREE char *text = nullptr;
     va_list args;
 
     terminal_show(t);
     va_start(args, format);
-    (void)fputs("ocf-aws: ", stderr);
-    (void)vfprintf(stderr, format, args);
-    (void)fputs("\n", stderr);
+    text = must_have(vasprintf(&text, format, args) < 0 ? nullptr : text);
     va_end(args);
+    (void)fprintf(stderr, "ocf-aws: %s\n", text);
+    BUF_CAT(&t->outcome.errors, text, "\n");
     return status;
 }
 

@@ -20,6 +20,7 @@ enum option_id {
     OPTION_JSON,
     OPTION_PROMETHEUS,
     OPTION_FROM,
+    OPTION_SINCE,
     OPTION_REPAIRED,
     OPTION_SCRIPT_OUTPUT,
     OPTION_TO,
@@ -37,6 +38,18 @@ enum option_id {
 
 #define TAKES(option) (1U << OPTION_##option)
 
+/* Every command accepts these. */
+#define COMMON_OPTIONS (TAKES(VERBOSE) | TAKES(HELP) | TAKES(VERSION))
+
+struct option_row {
+    const char *name;
+    const char *letter;
+    const char *value;
+    const char *summary[2];
+};
+
+extern const struct option_row option_rows[N_OPTIONS];
+
 struct call {
     const char *argument;          /* nullptr if there is none */
     const char *option[N_OPTIONS]; /* nullptr if it is not given, "" if it has no value */
@@ -48,8 +61,15 @@ struct command {
     const char *argument[2];
     const char *summary[2]; /* nullptr for a command that only programs call */
     unsigned options;       /* TAKES(JSON) | ... */
+    bool changes;           /* it takes --json too, and then prints its struct outcome */
     enum status (*run)(struct terminal *t, const struct call *call);
 };
+
+static inline unsigned
+command_options(const struct command *c)
+{
+    return c->options | (c->changes ? TAKES(JSON) : 0);
+}
 
 /*! \brief Print the terminal's text, and then an error. Returns \p status. */
 enum status command_fail(struct terminal *t, enum status status, const char *format, ...)

@@ -38,7 +38,8 @@ terminal_open(void)
         .has_colour = isatty(STDOUT_FILENO) && (no_colour == nullptr || no_colour[0] == '\0') &&
                       type != nullptr && strcmp(type, "dumb") != 0,
         .has_only_crmsh = access("/usr/sbin/pcs", X_OK) != 0 && access("/usr/sbin/crm", X_OK) == 0,
-        .text = BUF_INIT(OUTPUT_MAX)};
+        .text = BUF_INIT(OUTPUT_MAX),
+        .outcome = outcome_new()};
 }
 
 bool

@@ -2,6 +2,7 @@
 #ifndef OCF_AWS_TERMINAL_H
 #define OCF_AWS_TERMINAL_H
 
+#include "cli/outcome.h"
 #include "findings/finding_text.h"
 
 /* How text reaches the operator: its language, its colours, and its width. */
@@ -11,6 +12,7 @@ struct terminal {
     bool has_colour;
     bool has_only_crmsh; /* this node has crm, but not pcs */
     struct buf text;     /* what terminal_flush() prints */
+    struct outcome outcome;
 };
 
 /*! \brief Choose language and colour by the environment and standard output. */

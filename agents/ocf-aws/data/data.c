@@ -178,6 +178,7 @@ work(struct operation *op)
                                          .argument = {"SERVICE", "サービス"},                      \
                                          .summary = {english, japanese},                           \
                                          .options = (taken),                                       \
+                                         .changes = true,                                          \
                                          .run = run_##id}
 
 DATA_COMMAND(rejoin, "rejoin", TAKES(YES), "make the data of this node a standby again",

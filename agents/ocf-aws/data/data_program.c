@@ -21,7 +21,7 @@ constexpr int CANNOT_RUN = 127;
 
 /* Pass on what a pipe has. Returns false at its end. A closed terminal must not end the program. */
 static bool
-relay(int fd, FILE *to)
+relay(int fd, FILE *to, struct buf *copy)
 {
     char part[4096];
     ssize_t n = TEMP_FAILURE_RETRY(read(fd, part, sizeof(part)));
@@ -29,6 +29,9 @@ relay(int fd, FILE *to)
     if (n > 0) {
         (void)fwrite(part, 1, (size_t)n, to);
         (void)fflush(to);
+        if (copy != nullptr) {
+            buf_add(copy, part, (size_t)n);
+        }
     }
     return n > 0;
 }
@@ -81,10 +84,10 @@ attend(const struct operation *op, const struct child *c)
 
     while ((fds[0].fd >= 0 || fds[1].fd >= 0) &&
            TEMP_FAILURE_RETRY(poll(fds, ARRAY_LEN(fds), -1)) > 0) {
-        if (fds[0].revents != 0 && !relay(fds[0].fd, stdout)) {
+        if (fds[0].revents != 0 && !relay(fds[0].fd, stdout, nullptr)) {
             fds[0].fd = -1;
         }
-        if (fds[1].revents != 0 && !relay(fds[1].fd, stderr)) {
+        if (fds[1].revents != 0 && !relay(fds[1].fd, stderr, &op->t->outcome.errors)) {
             fds[1].fd = -1;
         }
         if (fds[2].revents != 0) {

@@ -145,5 +145,6 @@ const struct command command_adopt = {
     .summary = {"let a restored copy of a cluster take the place of its original",
                 "リストアしたクラスターのコピーに、コピー元の役割を引き継がせる"},
     .options = TAKES(DRY_RUN) | TAKES(FORCE),
+    .changes = true,
     .run = run,
 };

@@ -327,6 +327,7 @@ drain_again(struct operation *op, const char *node)
     }
     (void)stopped_node_read_cib(&saved, &(struct err){});
     STEP(q.is_known && !q.is_blocked ? require_spare_vote(op, &saved, &q, node) : STATUS_OK);
+    op->was_done = !q.is_known;
     STEP(op->is_dry_run ? STATUS_OK : local_cluster_stop(op));
     return tell_drained(op, node);
 }
@@ -434,6 +435,8 @@ undrain(struct operation *op)
                      node)));
     }
     STEP(operation_take_turn(op, node));
+    op->was_done = !op->has_changed && !cib_is(placement_node(&op->o, node), "standby", "true") &&
+                   !node_is_drained(configured(op->o.cib, node));
     STEP(operation_begin(op, TEXT(op, "ending the standby mode of %s",
                                   "%s のスタンバイモードを解除しています", node)));
     STEP(operation_expect(
@@ -482,6 +485,7 @@ const struct command command_drain = {
     .summary = {"move all services off this node, and take it out for patching",
                 "サービスを他のノードへ移し、パッチ適用のためにノードを切り離す"},
     .options = TAKES(DRY_RUN) | TAKES(FORCE) | TAKES(YES) | TAKES(TIMEOUT),
+    .changes = true,
     .run = run_drain,
 };
 
@@ -491,5 +495,6 @@ const struct command command_undrain = {
     .summary = {"bring this node back, and wait until it can take over",
                 "ノードを復帰させ、引き継げる状態になるまで待つ"},
     .options = TAKES(FORCE) | TAKES(TIMEOUT),
+    .changes = true,
     .run = run_undrain,
 };

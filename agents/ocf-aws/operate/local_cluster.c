@@ -75,6 +75,7 @@ enum status
 local_cluster_stop(struct operation *op)
 {
     TELL(op, "stopping the cluster on this node", "このノードのクラスターを停止しています");
+    op->has_changed = true;
     STEP(systemctl(op, "stop", "pacemaker"));
     return systemctl(op, "stop", "corosync");
 }

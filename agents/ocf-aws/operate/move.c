@@ -257,6 +257,7 @@ tell_outage(struct operation *op, const struct move *m, struct stopwatch *w)
     const char *limit = "";
 
     stopwatch_done(w);
+    outcome_add_move(&op->t->outcome, m->name, m->from, m->to, &w->longest_ms);
     if (w->follows_node) {
         limit = TEXT(op, ", plus the time that AWS or DNS takes to follow",
                      " (AWS や DNS の切り替え時間を除く)");
@@ -293,6 +294,7 @@ await_answer(struct operation *op, const struct move *m, const struct cib *befor
     struct glance g = {};
 
     if (!x->watch.is_running) {
+        outcome_add_move(&op->t->outcome, m->name, m->from, m->to, nullptr);
         TELL(op, "%s runs on %s after %.1f s; this node cannot ask it, so try it from a client",
              "%s は %s で稼働しています (所要 %.1f "
              "秒)。このノードからは応答を確認できないため、クライアントから確認してください",

@@ -73,6 +73,7 @@ operation_run(struct terminal *t, const struct call *call, const char *verb,
     }
     op.deadline = deadline_in(&clock_system, nullptr, timeout_ms, signal_fd);
     status = work(&op);
+    t->outcome.has_changed = op.has_changed && !op.was_done;
     if (status == STATUS_OK && op.is_dry_run) {
         TELL(&op, "Nothing was changed.", "何も変更していません。");
     }

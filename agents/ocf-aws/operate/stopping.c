@@ -168,6 +168,19 @@ plan_stop(struct operation *op, const struct service *only, const char **ret_top
     return require_stop(op, &result, *ret_tops);
 }
 
+/* Whether one service, or each one that another region does not serve, is in a state. */
+static bool
+are_all(const struct operation *op, const struct service *only, enum service_state state)
+{
+    for (const struct service *s = op->o.services.items;
+         s < op->o.services.items + op->o.services.n; s++) {
+        if ((only == nullptr ? s->state != SERVICE_ELSEWHERE : s == only) && s->state != state) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static enum status
 stop(struct operation *op)
 {
@@ -197,6 +210,7 @@ stop(struct operation *op)
         TELL(op, "would stop %s: %s", "%s を停止します: %s", name, tops);
         return STATUS_OK;
     }
+    op->was_done = are_all(op, only, SERVICE_DISABLED) && !is_any_active(op->o.plan.before, tops);
     STEP(operation_begin(op, TEXT(op, "stopping %s", "%s を停止しています", name)));
     /* crmsh leaves Started on the members of a group, which outranks the group's value. */
     STEP(operation_expect(
@@ -403,6 +417,7 @@ start(struct operation *op)
     STEP(is_for_all(op) ? await_all_nodes(op) : STATUS_OK);
     STEP(take_turn(op, &only));
     STEP(is_forced(op) ? STATUS_OK : require_former_nodes(op, only));
+    op->was_done = !op->has_changed && are_all(op, only, SERVICE_RUNNING);
     STEP(operation_begin(op, TEXT(op, "starting %s", "%s を起動しています",
                                   only == nullptr
                                       ? terminal_say(op->t, "all services", "すべてのサービス")
@@ -451,6 +466,7 @@ const struct command command_stop = {
     .summary = {"stop a service, with its address and its data",
                 "サービスを、アドレスやデータとともに停止する"},
     .options = TAKES(ALL) | TAKES(DRY_RUN) | TAKES(FORCE) | TAKES(TIMEOUT),
+    .changes = true,
     .run = run_stop,
 };
 
@@ -460,5 +476,6 @@ const struct command command_start = {
     .summary = {"start it again, on the node where it was",
                 "停止前と同じノードでサービスを起動する"},
     .options = TAKES(ALL) | TAKES(FORCE) | TAKES(TIMEOUT),
+    .changes = true,
     .run = run_start,
 };

@@ -87,5 +87,6 @@ const struct command command_switchover = {
     .summary = {"check a standby, and move the service to it",
                 "待機系を確認してから、サービスを切り替える"},
     .options = TAKES(TO) | TAKES(DRY_RUN) | TAKES(FORCE) | TAKES(YES) | TAKES(TIMEOUT),
+    .changes = true,
     .run = run,
 };

@@ -3,6 +3,7 @@
 #include "status/past.h"
 
 #include "base/json_text.h"
+#include "base/moment.h"
 #include "cli/commands.h"
 #include "history/observe.h"
 
@@ -39,8 +40,8 @@ previous(const struct past *p, const struct history_event *later)
          i--) {
         const struct history_event *event = &p->history.events[i - 1];
 
-        if (p->service == nullptr || event->service[0] == '\0' ||
-            strcmp(event->service, p->service) == 0) {
+        if (event->ended_ms >= p->since_ms && (p->service == nullptr || event->service[0] == '\0' ||
+                                               strcmp(event->service, p->service) == 0)) {
             return event;
         }
     }
@@ -60,6 +61,9 @@ past_view_all(struct terminal *t, const struct past *p)
     if (p->unread.code != 0) {
         add_unread(t, p, &t->text);
         buf_adds(&t->text, "\n");
+    } else if (previous(p, nullptr) == nullptr && p->since_ms > 0) {
+        SAY(t, "No event is recorded since that time.\n",
+            "その時点以降のイベントは記録されていません。\n");
     } else if (previous(p, nullptr) == nullptr) {
         buf_adds(&t->text,
                  terminal_say(t, "No event is recorded.\n", "記録されたイベントはありません。\n"));
@@ -179,6 +183,19 @@ run_history(struct terminal *t, const struct call *call)
     OCF_BUF struct buf why = BUF_INIT(FINDING_TEXT_MAX);
     OCF_PAST struct past p = {.service = call->argument};
     OCF_CIB struct cib c = {};
+    const char *since = call->option[OPTION_SINCE];
+    uint64_t since_s = 0;
+
+    if (since != nullptr && !moment_parse(since, (uint64_t)deadline_wall_s(d), &since_s)) {
+        return FAIL(
+            t, STATUS_UNKNOWN,
+            "--since=\"%s\": allowed is an age, such as 90min, 12h or 7d, or a time, such as "
+            "2027-01-31, \"2027-01-31 18:00\" or 2027-01-31T09:00:00Z",
+            "--since=\"%s\": 経過時間 (90min、12h、7d など) か、日時 (2027-01-31、\"2027-01-31 "
+            "18:00\"、2027-01-31T09:00:00Z など) を指定してください",
+            since);
+    }
+    p.since_ms = since_s * MS_PER_S;
     bool has_cluster = cib_read_all(d, &c, nullptr) == 0;
     bool is_recording = xml_select(c.status, RECORD_KEEPERS) != nullptr;
 
@@ -233,6 +250,6 @@ const struct command command_history = {
     .argument = {"[SERVICE]", "[サービス]"},
     .summary = {"failovers, switchovers, restarts and fencings, with causes and times",
                 "フェイルオーバー、切り替え、再起動、フェンシングの原因と時間を表示する"},
-    .options = TAKES(JSON),
+    .options = TAKES(JSON) | TAKES(SINCE),
     .run = run_history,
 };

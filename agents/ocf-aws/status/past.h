@@ -10,6 +10,7 @@ struct past {
     struct history history;
     struct err unread;   /* its code is 0 if the history was read */
     const char *service; /* nullptr for all. Fencings concern all services. */
+    uint64_t since_ms;   /* events that have ended earlier are left out */
 };
 
 /*! \brief Read the history from the text of a report, or for nullptr from the cluster. */

@@ -349,5 +349,6 @@ const struct command command_upgrade = {
     .summary = {"convert what earlier releases have stored, while the services run",
                 "以前のリリースが保存した設定を、サービスを止めずに変換する"},
     .options = TAKES(DRY_RUN) | TAKES(YES) | TAKES(SECRET) | TAKES(TIMEOUT),
+    .changes = true,
     .run = run,
 };

@@ -2,6 +2,7 @@
 """`ocf-aws rejoin`, `discard` and `resume` for PostgreSQL, while a client writes."""
 
 import contextlib
+import json
 
 import pytest
 from harness import status
@@ -75,6 +76,15 @@ def test_standby_is_restarted_but_not_erased_unasked(nodes):
     assert "add --yes" in standby.refusal("ocf-aws discard db </dev/null")
     assert f"replicates from {active.name}" in standby.sh("PGPORT=1 ocf-aws rejoin db")
     standby.sh("rm /srv/postgresql/mine")
+
+
+def test_json_has_the_refusal_and_the_change_of_a_program(nodes):
+    active, standby, *_ = nodes
+    refused = json.loads(active.attempt("ocf-aws rejoin db --json").stdout)
+    assert (refused["result"], refused["changed"]) == ("refused", False)
+    assert "has the active database" in refused["error"]
+    done = json.loads(standby.attempt("ocf-aws rejoin db --json").stdout)
+    assert (done["result"], done["changed"], done["error"]) == ("done", True, None)
 
 
 def test_rewind_saves_the_wal_that_it_removes_or_asks(nodes):

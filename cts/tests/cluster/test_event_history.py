@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """`ocf-aws history` in a cluster that `setup` has made. The tests build on each other."""
 
+import json
+import time
 from collections.abc import Iterator
 from typing import Any
 
@@ -101,6 +103,22 @@ def test_status_and_a_saved_report_name_the_last_event(site: Site) -> None:
     assert last["id"] in site.script("n2", saved, {})
     refused = site.lab.exec("n1", "ocf-aws", "history", "shoe", check=False)
     assert (refused.returncode, "the cluster has: shop" in refused.stderr) == (3, True)
+
+
+def test_since_leaves_out_what_has_ended_earlier(site: Site) -> None:
+    def listed(since: str) -> list[Any]:
+        found: list[Any] = json.loads(
+            site.lab.exec("n1", "ocf-aws", "history", "--json", "--since", since).stdout
+        )["events"]
+        return found
+
+    everything = events.ask(site.lab, "n1")["events"]
+    assert listed("1d") == everything
+    last_s = int(everything[0]["ended"])
+    later = [each for each in everything if each["ended"] >= last_s]
+    assert listed(time.strftime("%FT%TZ", time.gmtime(last_s))) == later != everything
+    refused = site.lab.exec("n1", "ocf-aws", "history", "--since=today", check=False)
+    assert (refused.returncode, '"today": allowed is' in refused.stderr) == (3, True)
 
 
 def test_the_dc_is_lost_while_it_starts_the_service(site: Site) -> None:

@@ -89,6 +89,30 @@ def test_wrong_calls_and_dry_runs_change_nothing(operator):
     assert operator.roles("shop")[0] == active
 
 
+def test_json_says_what_a_command_has_changed(operator):
+    active, standby = operator.roles("shop")
+    trial = operator.outcome(active, "switchover", "shop", "--dry-run")
+    assert (trial["dry_run"], trial["changed"], trial["moves"]) == (True, False, [])
+    (move,) = operator.outcome(active, "switchover", "shop")["moves"]
+    assert move.pop("waited_ms") > 0
+    assert move == {"service": "shop", "from": active, "to": standby}
+    refused = operator.outcome(active, "stop", "shop-vip")
+    assert (refused["result"], refused["changed"]) == ("refused", False)
+    assert "only a part" in refused["error"]
+    for words in (
+        ["switchover", "shop", "--to", active],
+        ["stop", "shop"],
+        ["start", "shop"],
+        ["drain", standby],
+        ["undrain", standby],
+    ):
+        twice = [operator.outcome(active, *words) for _ in range(2)]
+        assert [(each["result"], each["changed"]) for each in twice] == [
+            ("done", True),
+            ("done", False),
+        ]
+
+
 def test_check_outlasts_a_failed_read_of_the_cib(operator):
     script = """
         mkdir -p /tmp/once; cd /tmp/once; echo "$0" >cibadmin; chmod +x cibadmin

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The manual pages and the completion of `ocf-aws` have the commands and options of its help."""
 
+import json
 import re
 import subprocess
 import xml.etree.ElementTree as ET
@@ -43,6 +44,32 @@ def test_manual_page_describes_all_commands_and_options(name: str) -> None:
     terms = "\n".join(re.findall(r"^\.TP\n\.\w+ (.*)", text, re.MULTILINE))
     assert set(OPTION.findall(terms)) == options()
     assert set(re.findall("^(?!aws-)[a-z][a-z-]+$", terms, re.MULTILINE)) == commands()
+
+
+def test_each_command_has_a_help_with_its_own_options() -> None:
+    for name in commands():
+        text = output(PROGRAM, name, "--help")
+        assert output(PROGRAM, "help", name) == text
+        assert name in text and "ocf-aws COMMAND" not in text
+        if name not in ("setup", "watchdog"):
+            assert set(re.findall("^ +(?:-., )?(--[a-z-]+)", text, re.MULTILINE)) == completions(
+                name, "-"
+            )
+
+
+def test_wrong_call_of_a_change_is_an_object_too() -> None:
+    argv = [PROGRAM, "stop", "shop", "--json", '--timeout="soon"']
+    done = subprocess.run(argv, capture_output=True, text=True, env={}, check=False)
+    said = done.stderr.removeprefix("ocf-aws: ").strip()
+    assert (done.returncode, '"soon"' in said) == (3, True)
+    assert json.loads(done.stdout) == {
+        "command": "stop",
+        "result": "error",
+        "changed": False,
+        "dry_run": False,
+        "error": said,
+        "moves": [],
+    }
 
 
 def test_completion_has_all_commands_and_options() -> None:
