@@ -8,29 +8,31 @@
 #include <inttypes.h>
 
 /* An archive may get the history of a stray at any time, and pg_wal keeps what was fetched. */
-int
-recovery_choose_timeline(const struct server *s, uint32_t *ret, struct err *e)
+static int
+choose(const struct server *s, struct wal_memory **memory, uint32_t *ret, struct err *e)
 {
     OCF_BUF struct buf restore_command = BUF_INIT_SECRET(SMALL_FILE_MAX);
-    OCF_SEGMENTS struct segments all = {};
-    struct wal_memory *memory = nullptr;
-    struct position end = {};
+    struct position last = {};
     struct control c;
 
     *ret = ANY_TIMELINE;
     TRY(control_read(s, &c, e));
-    TRY(segments_list(s, &all, e));
+    TRY(wal_find_timeline(s, c.segment_size, memory, &last, e));
     TRY(config_get(s, nullptr, "restore_command", &restore_command, e));
-    if (all.n == 0 ||
-        (restore_command.len == 0 &&
-         !file_exists(
-             s, PATH("%s/pg_wal/%08" PRIX32 ".history", s->data,
-                     segment_start(all.items[all.n - 1].text, c.segment_size).timeline + 1)))) {
-        return 0;
+    if (restore_command.len > 0 ||
+        file_exists(s, PATH("%s/pg_wal/%08" PRIX32 ".history", s->data, last.timeline + 1))) {
+        TRY(wal_find_end(s, c.segment_size, memory, &last, e));
+        *ret = last.timeline;
     }
-    const int rc = wal_find_end(s, c.segment_size, &memory, &end, e);
+    return 0;
+}
 
-    *ret = end.timeline;
+int
+recovery_choose_timeline(const struct server *s, uint32_t *ret, struct err *e)
+{
+    struct wal_memory *memory = nullptr;
+    const int rc = choose(s, &memory, ret, e);
+
     wal_memory_free(memory);
     return rc;
 }

@@ -287,6 +287,14 @@ wal_add_history(const struct server *s, struct position *p, struct wal_memory **
                : err_set(e, ERR_MALFORMED, "%s is missing or damaged", path);
 }
 
+/* A promotion writes the first segment of its timeline before the history, and may end between. */
+static bool
+is_unborn(const struct server *s, const struct segments *all, uint32_t timeline)
+{
+    return name_part(all->items[0].text, 0) < timeline &&
+           !file_exists(s, PATH("%s/pg_wal/%08" PRIX32 ".history", s->data, timeline));
+}
+
 int
 wal_find_end(const struct server *s, uint64_t segment_size, struct wal_memory **memory,
              struct position *ret, struct err *e)
@@ -302,7 +310,7 @@ wal_find_end(const struct server *s, uint64_t segment_size, struct wal_memory **
             .server = s, .timeline = end.timeline, .segment_size = segment_size, .fd = -1};
 
         end.lsn = scan(&r, end.lsn);
-        if (end.lsn == 0) {
+        if (end.lsn == 0 || is_unborn(s, &all, end.timeline)) {
             continue;
         }
         TRY(wal_add_history(s, &end, memory, e));
@@ -310,6 +318,22 @@ wal_find_end(const struct server *s, uint64_t segment_size, struct wal_memory **
         if (end.origin == nullptr || end.lsn > end.origin->lsn) {
             *ret = end;
             return 0;
+        }
+    }
+    return err_set(e, ERR_MALFORMED, "%s/pg_wal has no record", s->data);
+}
+
+int
+wal_find_timeline(const struct server *s, uint64_t segment_size, struct wal_memory **memory,
+                  struct position *ret, struct err *e)
+{
+    OCF_SEGMENTS struct segments all = {};
+
+    TRY(segments_list(s, &all, e));
+    for (size_t i = all.n; i-- > 0;) {
+        *ret = segment_start(all.items[i].text, segment_size);
+        if (!is_unborn(s, &all, ret->timeline)) {
+            return wal_add_history(s, ret, memory, e);
         }
     }
     return err_set(e, ERR_MALFORMED, "%s/pg_wal has no record", s->data);

@@ -40,6 +40,10 @@ int wal_add_history(const struct server *s, struct position *p, struct wal_memor
 int wal_find_end(const struct server *s, uint64_t segment_size, struct wal_memory **memory,
                  struct position *ret, struct err *e) OCF_MUST_CHECK;
 
+/*! \brief Find the timeline of the last segment, with its ancestry. This reads no record. */
+int wal_find_timeline(const struct server *s, uint64_t segment_size, struct wal_memory **memory,
+                      struct position *ret, struct err *e) OCF_MUST_CHECK;
+
 /*! \brief Whether an unfinished record follows the end, and reaches the end of its segment. */
 bool wal_has_long_tail(const struct server *s, uint64_t segment_size, struct position end);
 

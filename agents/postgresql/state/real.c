@@ -249,10 +249,18 @@ start_primary(struct node *n)
     return server_await(s, nullptr, n->e);
 }
 
+/* PostgreSQL takes a damaged record for the end of the WAL, and begins the new timeline there. */
 static int
 promote(struct node *n, struct position end)
 {
-    return replica_promote(&world_of(n)->replica, &world_of(n)->control, end, n->e);
+    struct world *w = world_of(n);
+    struct position now = {};
+
+    TRY(replica_promote(&w->replica, &w->control, end, n->e));
+    TRY(wal_find_timeline(&w->server, w->control.segment_size, &w->memory, &now, n->e));
+    return now.origin != nullptr && now.origin->lsn >= end.lsn
+               ? 0
+               : err_set(n->e, ERR_MALFORMED, "the recovery has ended before the end of the WAL");
 }
 
 static int

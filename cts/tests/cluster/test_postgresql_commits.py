@@ -524,6 +524,26 @@ def test_timeline_of_a_stray_in_the_archive_is_not_followed(agents: Path, nodes:
         cluster.check()
 
 
+def test_standby_with_damaged_wal_is_not_opened_without_its_last_commits(agents: Path) -> None:
+    with running("pgdamaged", 2, agents) as two:
+        lab, (active, standby) = two.lab, two.roles()
+        sql(lab, standby, "SELECT pg_wal_replay_pause()")
+        Node(lab, active).write_segments(2)
+        two.commit(active)
+        segment = sql(lab, active, "SELECT pg_walfile_name(pg_switch_wal())").strip()
+        two.commit(active)
+        Node(lab, standby).sh(
+            f"cd /srv/postgresql/pg_wal; echo wrong | pg dd of={segment} bs=1 seek=50 conv=notrunc"
+        )
+        lab.exec(active, "sh", "-ec", CRASH)
+        until(lambda: "before the end of the WAL" in str(failures(lab)), SETTLE_S, "the reason", 1)
+        lab.exec(active, "crm_resource", "--wait", timeout_s=SETTLE_S)
+        assert two.promoted() != standby
+        wait_reason(lab, active, "resume")
+        lab.exec(active, "ocf-aws", "resume", "db", "--force", "--yes", timeout_s=SETTLE_S)
+        assert two.check() == active
+
+
 def wait_restored(lab: Lab, node: str, value: str) -> None:
     def is_shown() -> bool:
         findings = status.ask(lab, node, "check").findings

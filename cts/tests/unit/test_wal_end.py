@@ -129,6 +129,13 @@ def test_latest_timeline_counts(database):
     database.assert_end_is_found(timeline=2)
 
 
+def test_promotion_that_has_ended_before_its_history_does_not_count(database):
+    last = database.data / f"pg_wal/{1:08X}{0:08X}{database.write(100) // SEGMENT:08X}"
+    database.stop()
+    shutil.copy(last, last.with_name(f"{2:08X}{last.name[8:]}"))
+    database.assert_end_is_found()
+
+
 def test_wal_that_ends_before_the_checkpoint_is_an_error(database):
     database.write(100)
     database.stop("fast")
