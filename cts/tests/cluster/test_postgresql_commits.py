@@ -228,8 +228,8 @@ class TestTwoNodes:
         lab, (active, standby) = two.lab, two.roles()
         change_setting(lab, standby, "max_standby_streaming_delay", "-1")
         sql(lab, active, "SET synchronous_commit = remote_apply; CREATE TABLE read AS SELECT 1")
-        report = "pg psql -h /tmp -c 'SELECT pg_sleep(3600) FROM read' >/dev/null 2>&1 </dev/null &"
-        Node(lab, standby).sh(report)
+        Node(lab, standby).sh("""exec >/dev/null 2>&1 </dev/null
+            pg psql -h /tmp -c 'SELECT pg_sleep(3600) FROM read' &""")
         sleeps = "SELECT 1 FROM pg_stat_activity WHERE wait_event = 'PgSleep'"
         until(lambda: sql(lab, standby, sleeps), SETTLE_S, "the query", 0.5)
         sql(lab, active, "DROP TABLE read")
