@@ -11,7 +11,8 @@ from pathlib import Path
 
 import pytest
 from harness import postgresql_two_nodes as two_nodes
-from harness.clusters import failures
+from harness import status
+from harness.clusters import failures, wait_all_online
 from harness.lab_names import lab_name
 from harness.postgresql_two_nodes import CASES
 from harness.replicated_postgresql import (
@@ -107,7 +108,9 @@ def test_data_of_an_interrupted_rewind_is_copied_again(cluster: Cluster) -> None
         assert "could not open target file" in rejoin(lab, active)
         with until_it_boots(lab, active):
             lab.kill(active)
-        until(lambda: "has not finished" in rejoin(lab, active), SETTLE_S, "the refusal", 1)
+        wait_all_online(lab)
+        status.wait_for(lab, heir, "database-unfinished")
+        assert "has not finished" in rejoin(lab, active)
         two_nodes.follow(lab, active, "Copy the database again")
 
     result = cluster[1].observe("interrupted rewind", interrupt)
