@@ -251,6 +251,15 @@ timing_done(struct timing *x)
     stopwatch_done(&x->watch);
 }
 
+/* The active node gets an answer even if the way between the nodes is closed. */
+static void
+timing_start(struct operation *op, const struct service *s, struct timing *ret)
+{
+    if (s->evidence.level >= EVIDENCE_NODE) {
+        stopwatch_start(&ret->watch, op->o.cib, s, operation_limit(op, ANSWER_MS));
+    }
+}
+
 static void
 tell_outage(struct operation *op, const struct move *m, struct stopwatch *w)
 {
@@ -347,6 +356,56 @@ take_back(struct operation *op, const struct move *m, struct timing *x)
                          "%s は %s で失敗し、現在は %s で稼働しています", m->name, m->to, back.to);
 }
 
+/* --- the services that restart or move with it --- */
+
+/* An array of these ends with a zeroed one. */
+struct other {
+    struct move move;
+    struct timing timing;
+};
+
+static void
+others_done(struct other **list)
+{
+    for (struct other *o = *list; o != nullptr && o->move.name != nullptr; o++) {
+        timing_done(&o->timing);
+    }
+    free(*list);
+}
+
+static enum status
+others_start(struct operation *op, const struct move *m, struct other **ret)
+{
+    struct other *o = *ret = must_have(calloc(op->o.services.n + 1, sizeof(*o)));
+
+    for (const char **name = pool_split(m->disturbed, " "); *name != nullptr; name++, o++) {
+        const struct service *s = nullptr;
+
+        STEP(operation_service(op, *name, &s));
+        o->move = (struct move){.service = pool_format("%s", s->id),
+                                .name = *name,
+                                .from = pool_format("%s", s->active)};
+        timing_start(op, s, &o->timing);
+    }
+    return STATUS_OK;
+}
+
+static enum status
+others_await(struct operation *op, struct other *list, const struct cib *before, uint64_t began_ms)
+{
+    for (struct other *o = list; o->move.name != nullptr; o++) {
+        const struct service *s = nullptr;
+        const char *failure = nullptr;
+
+        STEP(move_await_running(op, o->move.service, &s));
+        o->move.to = pool_format("%s", s->active);
+        o->timing.began_ms = began_ms;
+        STEP(await_answer(op, &o->move, before, &o->timing, &failure));
+        STEP(failure == nullptr ? STATUS_OK : operation_give_up(op, failure));
+    }
+    return STATUS_OK;
+}
+
 /* --- the move --- */
 
 static void
@@ -411,6 +470,7 @@ enum status
 move_run(struct operation *op, const struct move *m)
 {
     OCF_CLEANUP(timing_done) struct timing x = {};
+    OCF_CLEANUP(others_done) struct other *others = nullptr;
     OCF_CIB struct cib before = {};
     unsigned n_earlier = op->lease.n_constraints;
     const struct service *s = nullptr;
@@ -429,10 +489,8 @@ move_run(struct operation *op, const struct move *m)
     for (size_t i = 0; i < s->n_members; i++) {
         STEP(write_checkpoint(op, m, s->members[i]));
     }
-    /* The active node gets an answer even if the way between the nodes is closed. */
-    if (s->evidence.level >= EVIDENCE_NODE) {
-        stopwatch_start(&x.watch, op->o.cib, s, operation_limit(op, ANSWER_MS));
-    }
+    timing_start(op, s, &x);
+    STEP(others_start(op, m, &others));
     cib_copy(op->o.cib, &before);
     STEP(operation_begin(op, TEXT(op, "moving %s from %s to %s",
                                   "%s を %s から %s へ切り替えています", m->name, m->from, m->to)));
@@ -444,7 +502,8 @@ move_run(struct operation *op, const struct move *m)
     STEP(move_await_arrival(op, m, &before, &failure));
     STEP(failure == nullptr ? await_answer(op, m, &before, &x, &failure) : STATUS_OK);
     if (failure == nullptr) {
-        return mark_returnable(op, m, SIZE_MAX);
+        STEP(mark_returnable(op, m, SIZE_MAX));
+        return others_await(op, others, &before, x.began_ms);
     }
     operation_tell(op, failure);
     STEP(operation_expect(op, lease_unconstrain(&op->lease, n_earlier, &e), &e));

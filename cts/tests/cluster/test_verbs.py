@@ -321,6 +321,20 @@ def test_group_made_by_hand(operator):
     operator.run(node, "pcs", "resource", "delete", "own")
 
 
+def test_switchover_times_the_service_that_restarts_with_it(operator):
+    active = operator.roles("shop")[0]
+    create = """pcs resource create base ocf:pacemaker:Dummy op_sleep=3 --wait
+        pcs constraint order base then shop"""
+    operator.run(active, "sh", "-ec", create)
+    operator.attempt(active, "ocf-aws", "check")
+    base, shop = operator.outcome(active, "switchover", "base")["moves"]
+    operator.run(active, "pcs", "resource", "delete", "base")
+    assert (base["service"], base["waited_ms"]) == ("base", None)
+    assert (shop["service"], shop["from"], shop["to"]) == ("shop", active, active)
+    # The other resource sleeps in its start, while this service is stopped.
+    assert shop["waited_ms"] > 3000
+
+
 def test_interrupt_removes_the_constraints_at_once(operator):
     done = signalled(operator, operator.nodes[0], 2, "INT", "switchover", "shop")
     assert done.returncode == INCOMPLETE
