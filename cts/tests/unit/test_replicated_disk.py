@@ -12,6 +12,7 @@ from harness.agent_runner import BUILD
 from harness.disk_node import TIME, DiskNode
 from harness.drbd_handler import without_wrapper
 from harness.steps import steps
+from lab.state import until
 
 PROMOTE = """sed -i /resource/s/Secondary/Primary/ events
     crm_simulate -QS -x cib.xml -O cib.xml >/dev/null"""
@@ -383,6 +384,30 @@ def test_snapshot_beside_the_volume_is_neither_adopted_nor_erased(node, role, ls
     assert "no copy of it" in refusal(node, "discard")
     node.attach("vol-0000000a")
     assert agent(node, "start")
+
+
+PROC_DRBD = """version: 8.4.11 (api:1/proto:86-101)
+ 0: cs:Connected ro:Primary/Secondary ds:UpToDate/UpToDate C r-----
+    ns:50321 nr:0 dw:296004 dr:2521 al:13 bm:0 lo:0 pe:9 ua:0 ap:9 ep:1 wo:f oos:0
+ 1: cs:WFConnection ro:Secondary/Unknown ds:UpToDate/DUnknown C r-----
+    ns:0 nr:0 dw:0 dr:0 al:0 bm:0 lo:0 pe:0 ua:0 ap:0 ep:1 wo:f oos:0
+ 2: cs:Connected ro:Secondary/Secondary ds:UpToDate/UpToDate C r-----
+    ns:0 nr:50321 dw:296004 dr:0 al:8 bm:0 lo:0 pe:0 ua:0 ap:0 ep:1 wo:f oos:0
+"""
+
+
+@pytest.mark.parametrize(
+    "action", ["monitor interval=20000", "notify notify_type=pre notify_operation=promote"]
+)
+def test_idle_connection_is_used_before_a_security_group_forgets_it(node, action):
+    node.write("proc/drbd", PROC_DRBD)
+    node.tool(
+        "drbdadm", "case $* in *sh-minor*) echo 0 1 2 ;; *) echo $PWD/by-partlabel/db-drbd ;; esac"
+    )
+    node.tool("drbdsetup", 'echo "$*" >>sent')
+    sent = node.write("sent", "")
+    assert agent(node, *action.split())
+    assert until(sent.read_text, 60, "the call", 0.05) == "disk-options 2\n"
 
 
 def test_promotion_waits_until_the_epoch_is_on_disk(node):
