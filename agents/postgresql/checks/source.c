@@ -36,9 +36,11 @@ check_source(const struct subject *db, struct findings *ret, struct err *e)
         rows_done(&rows);
         TRY(subject_ask(db, passive_query, &rows, e));
     }
-    if (rows_count(rows) > 0) {
-        FINDING(ret, is_passive ? "copy-cannot-serve" : "database-would-not-follow", "resource",
-                db->id, "database", db->node, "place", rows_get(rows, 0, 0), "shared", "1");
+    if (rows_count(rows) > 0 && is_passive) {
+        report_wrong_place(db, rows_get(rows, 0, 0), ret);
+    } else if (rows_count(rows) > 0) {
+        FINDING(ret, "database-would-not-follow", "resource", db->id, "database", db->node, "place",
+                rows_get(rows, 0, 0), "shared", "1");
     }
     return is_passive ? check_start(db, ret, e) : 0;
 }

@@ -82,8 +82,11 @@ check_start(const struct subject *db, struct findings *ret, struct err *e)
 void
 report_wrong_place(const struct subject *db, const char *place, struct findings *ret)
 {
-    const bool is_passive = is_passive_node(db);
-
-    FINDING(ret, is_passive ? "copy-cannot-serve" : "database-file-wrong", "resource", db->id,
-            "database", db->node, "place", place, "shared", is_passive ? "1" : "");
+    if (is_passive_node(db)) {
+        FINDING(ret, "copy-cannot-serve", "resource", db->id, "database", db->node, "place", place,
+                "shared", "1");
+    } else {
+        FINDING(ret, "database-file-wrong", "resource", db->id, "database", db->node, "place",
+                place);
+    }
 }
