@@ -36,7 +36,7 @@ run_all(const struct ocf_ctx *ctx, struct deadline d, bool *ret_has_port, struct
     const struct params *p = ctx->params;
     struct local_server server;
 
-    if (p->check_port == nullptr && p->check_url == nullptr && p->check == nullptr) {
+    if (p->unit == nullptr && !params_have_check(p)) {
         return err_of(e, -ERR_PARAM); /* a probe and a stop also run with wrong parameters */
     }
     if (p->check_port != nullptr) {

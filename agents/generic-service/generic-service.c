@@ -113,6 +113,17 @@ has_left_unit(const struct ocf_ctx *ctx, const struct unit *u)
     return r.why.code != -ERR_SERVICE;
 }
 
+/* Whether a run has outlived its timer. One that an operator has started on a standby is none. */
+static bool
+has_left_job(const struct ocf_ctx *ctx, const struct unit *timer)
+{
+    struct unit job = {.name = timer->job, .kill_leftovers = timer->kill_leftovers};
+    struct err ignored = {};
+
+    return job.name[0] != '\0' && active_marker_state(ctx, &ignored) == OCF_ACTIVE &&
+           unit_state(&job, ctx->deadline, &ignored) != UNIT_STOPPED;
+}
+
 /*
  * If the agent has not started the service, a failed check means that it does not run: a standby
  * may lack even the script. A check that hangs proves nothing, so the cluster must stop the
@@ -143,7 +154,7 @@ probe_unit(const struct ocf_ctx *ctx, struct ocf_probe *ret)
     enum unit_state state = unit_state(&u, ctx->deadline, &ret->why);
     struct checks_result r;
 
-    if (state == UNIT_STOPPED && has_left_unit(ctx, &u)) {
+    if (state == UNIT_STOPPED && (has_left_job(ctx, &u) || has_left_unit(ctx, &u))) {
         (void)err_add_detail(&ret->why, "processes remain");
         state = UNIT_BETWEEN;
     }

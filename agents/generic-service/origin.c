@@ -6,6 +6,7 @@
 #include "cluster/node_attribute.h"
 #include "findings/faults.h"
 #include "params.h"
+#include "unit.h"
 
 #include <stdio.h>
 
@@ -27,7 +28,7 @@ origin_publish(const struct ocf_ctx *ctx, const struct life *l)
         origin = ORIGIN_UNSTOPPABLE;
     }
     (void)snprintf(name, sizeof(name), ORIGIN_ATTRIBUTE_PREFIX "%s", ctx->instance);
-    if (!life_is_own(l)) {
+    if (!life_is_own(l) && !unit_is_timer(p->unit)) {
         (void)!state_touch(&ctx->cache, key, nullptr);
         (void)!node_attribute_set(name, origin, ctx->deadline, &e);
     } else if (state_has(&ctx->cache, key, nullptr) > 0 &&

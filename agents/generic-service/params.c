@@ -45,12 +45,13 @@ static const struct param rows[] = {
      .max = COMMAND_MAX,
      .offset = offsetof(struct params, check),
      .shortdesc = {"Command that checks the service", "サービスの監視コマンド"},
-     .longdesc =
-         {"Shell command line that exits with 0 only if the service works on this node. "
-          "Set at least one of check, check_port and check_url. All that are set must pass.",
-          "サービスがこのノードで正常な場合にだけ 0 で終了するシェルのコマンドライン。"
-          "check、check_port、check_url のうち 1 つ以上を指定します。指定したすべてに成功"
-          "すると正常です。"}},
+     .longdesc = {"Shell command line that exits with 0 only if the service works on this node. "
+                  "Without a unit, set at least one of check, check_port and check_url. All that "
+                  "are set must pass.",
+                  "サービスがこのノードで正常な場合にだけ 0 で終了するシェルのコマンドライン。"
+                  "unit がない場合は、check、check_port、check_url のうち 1 "
+                  "つ以上を指定します。指定したすべてに成功"
+                  "すると正常です。"}},
     {.name = "check_port",
      .type = PARAM_STRING,
      .flags = PARAM_RELOADABLE | PARAM_ASCII,
@@ -123,6 +124,12 @@ params_stop_does_nothing(const struct params *p)
     return p->stop != nullptr && strcmp(p->stop, "true") == 0;
 }
 
+bool
+params_have_check(const struct params *p)
+{
+    return p->check != nullptr || p->check_port != nullptr || p->check_url != nullptr;
+}
+
 static int
 check_values(const struct params *p, struct err *e)
 {
@@ -149,7 +156,7 @@ check_combination(const struct params *p, struct err *e)
     if (p->unit == nullptr && (p->start == nullptr || p->stop == nullptr)) {
         return err_set(e, ERR_PARAM, "either unit, or both start and stop are required");
     }
-    if (p->check == nullptr && p->check_port == nullptr && p->check_url == nullptr) {
+    if (p->unit == nullptr && !params_have_check(p)) {
         return err_set(e, ERR_PARAM, "check, check_port or check_url is required");
     }
     if (!p->kill_leftovers && params_stop_does_nothing(p)) {

@@ -28,4 +28,7 @@ bool params_stop_does_nothing(const struct params *p);
 /*! \brief Check that the parameters fit together and fit this node. */
 int params_check(struct ocf_ctx *ctx, struct err *e) OCF_MUST_CHECK;
 
+/*! \brief Whether any of check, check_port and check_url is set. */
+bool params_have_check(const struct params *p);
+
 #endif

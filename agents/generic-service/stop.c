@@ -315,6 +315,24 @@ stop_unit(const struct ocf_ctx *ctx, struct unit *u, struct stop *s, struct err 
     return verify_stopped(ctx, s, e);
 }
 
+/*
+ * systemd lets a run go on when its timer stops. A timer or a job that has failed is stopped, and
+ * must not get the node fenced.
+ */
+static int
+stop_timer(const struct ocf_ctx *ctx, struct unit *timer, struct err *e)
+{
+    struct unit job = {.kill_leftovers = timer->kill_leftovers};
+    struct unit running = {};
+    struct err ignored = {};
+
+    (void)unit_state(timer, ctx->deadline, &ignored);
+    running = *timer; /* systemd forgets the job of a stopped timer whose file is gone */
+    TRY(unit_stop(timer, ctx->deadline, &ignored, e));
+    job.name = running.job[0] != '\0' ? running.job : timer->job;
+    return job.name[0] == '\0' ? 0 : unit_stop(&job, ctx->deadline, &ignored, e);
+}
+
 int
 stop_service(struct ocf_ctx *ctx, struct err *e)
 {
@@ -323,7 +341,9 @@ stop_service(struct ocf_ctx *ctx, struct err *e)
     OCF_CLEANUP(stop_done) struct stop s = {};
 
     life_load(ctx, &s.life);
-    if (p->unit != nullptr) {
+    if (unit_is_timer(p->unit)) {
+        TRY(stop_timer(ctx, &u, e));
+    } else if (p->unit != nullptr) {
         TRY(stop_unit(ctx, &u, &s, e));
         s.fault = (struct err){};
     }

@@ -31,6 +31,7 @@ struct properties {
     char result[WORD_MAX];
     char cgroup[UNIT_CGROUP_MAX];
     char id[UNIT_NAME_MAX + 1];
+    char job[UNIT_NAME_MAX + 1];
     char main_pid[WORD_MAX];
     char main_code[WORD_MAX]; /* how the main process has ended, as si_code of waitid(2) */
     bool has_drop_in;
@@ -43,6 +44,14 @@ unit_check_name(const char *unit, struct err *e)
         return err_set(e, ERR_PARAM, "unit=\"%.60s\": allowed is a name like shop.service", unit);
     }
     return 0;
+}
+
+bool
+unit_is_timer(const char *unit)
+{
+    const char *suffix = unit == nullptr ? nullptr : strrchr(unit, '.');
+
+    return suffix != nullptr && strcmp(suffix, ".timer") == 0;
 }
 
 /* Run systemctl with up to three words. A failure has the first line of the output. */
@@ -77,12 +86,24 @@ copy_property(const struct buf *output, const char *name, char *out, size_t size
     (void)snprintf(out, size, "%s", config_last_value(lines, name));
 }
 
+/* A timer whose file is gone names no job, but a run of the default one may go on. */
+static void
+copy_job(const struct buf *output, const char *timer, struct properties *ret)
+{
+    copy_property(output, "Triggers", ret->job, sizeof(ret->job));
+    if (ret->job[0] == '\0') {
+        (void)snprintf(ret->job, sizeof(ret->job), "%.*s.service",
+                       (int)(strlen(timer) - strlen(".timer")), timer);
+    }
+}
+
 static int
 read_properties(const char *unit, struct deadline d, struct properties *ret, struct err *e)
 {
     const char *const show[] = {
         "show", unit,
-        "--property=LoadState,ActiveState,Result,ControlGroup,Id,MainPID,ExecMainCode,DropInPaths"};
+        "--property=LoadState,ActiveState,Result,ControlGroup,Id,MainPID,ExecMainCode,DropInPaths,"
+        "Triggers"};
     OCF_BUF struct buf output = BUF_INIT(OUTPUT_MAX);
     int rc = 0;
 
@@ -103,6 +124,9 @@ read_properties(const char *unit, struct deadline d, struct properties *ret, str
     copy_property(&output, "MainPID", ret->main_pid, sizeof(ret->main_pid));
     copy_property(&output, "ExecMainCode", ret->main_code, sizeof(ret->main_code));
     ret->has_drop_in = strstr(buf_str(&output), DROP_IN_NAME) != nullptr;
+    if (unit_is_timer(unit)) {
+        copy_job(&output, unit, ret);
+    }
     return 0;
 }
 
@@ -110,10 +134,19 @@ int
 unit_check_installed(const char *unit, struct deadline d, struct err *e)
 {
     struct properties p;
+    struct properties job = {.load = "loaded"};
 
     TRY(read_properties(unit, d, &p, e));
     if (strcmp(p.load, "loaded") != 0) {
         (void)err_set(e, ERR_PARAM_LOCAL, "unit=\"%s\": systemd reports %s", unit, p.load);
+        return err_advise(e, "install the unit on this node");
+    }
+    if (p.job[0] != '\0') {
+        TRY(read_properties(p.job, d, &job, e));
+    }
+    if (strcmp(job.load, "loaded") != 0) {
+        (void)err_set(e, ERR_PARAM_LOCAL, "job %s of the timer: systemd reports %s", p.job,
+                      job.load);
         return err_advise(e, "install the unit on this node");
     }
     return 0;
@@ -151,6 +184,7 @@ unit_state(struct unit *u, struct deadline d, struct err *why)
     }
     memcpy(u->id, p.id, sizeof(u->id));
     memcpy(u->cgroup, p.cgroup, sizeof(u->cgroup));
+    memcpy(u->job, p.job, sizeof(u->job));
     u->has_failed = strcmp(p.active, "failed") == 0;
     u->has_main_process = p.main_pid[0] != '\0' && strcmp(p.main_pid, "0") != 0;
     u->has_main_exited = parse_number(p.main_code, &code) && code == CLD_EXITED;

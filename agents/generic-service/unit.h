@@ -24,6 +24,7 @@ struct unit {
     /* unit_state() sets the other members. */
     char id[UNIT_NAME_MAX + 1]; /* the full name, which is no alias */
     char cgroup[UNIT_CGROUP_MAX];
+    char job[UNIT_NAME_MAX + 1]; /* the unit that a timer starts; "" for other units */
     bool has_failed;
     bool has_main_process;
     bool has_main_exited; /* the main process has ended by itself, not by a signal */
@@ -33,7 +34,13 @@ struct unit {
 /*! \brief Check that systemctl takes the name neither for an option nor for a pattern. */
 int unit_check_name(const char *unit, struct err *e) OCF_MUST_CHECK;
 
-/*! \brief Returns 0 if systemd can start the unit, else -ERR_PARAM_LOCAL or a fault of systemctl.
+/*! \brief Whether a name, which may be nullptr, is that of a timer. */
+bool unit_is_timer(const char *unit);
+
+/*!
+ * \brief Check that systemd can start the unit, and the job of a timer
+ *
+ * \return 0, -ERR_PARAM_LOCAL or a fault of systemctl
  */
 int unit_check_installed(const char *unit, struct deadline d, struct err *e) OCF_MUST_CHECK;
 

@@ -357,10 +357,27 @@ look_at_files(const void *arg, struct buf *ret)
     findings_write(&list, ret);
 }
 
+/* The commands of a timer are those of the unit that it starts. */
+static const char *
+unit_with_commands(const char *unit, struct deadline d, struct buf *job)
+{
+    const char *const show[] = {"systemctl", "show", "--property=Triggers", "--value", "--",
+                                unit,        nullptr};
+    const char *suffix = strrchr(unit, '.');
+
+    if (suffix == nullptr || strcmp(suffix, ".timer") != 0 ||
+        cib_ask(show, d, job, &(struct err){}) < 0 || job->len <= 1) {
+        return unit;
+    }
+    return text_trim(job->data);
+}
+
 static void
 check_member(const struct service_check *x, const struct xml_node *resource, struct findings *ret)
 {
-    const char *unit = unit_of(x->cib, resource);
+    const struct deadline d = deadline_cap(x->deadline, LOOK_MS);
+    OCF_BUF struct buf job = BUF_INIT(CIB_OUTPUT_MAX);
+    const char *unit = unit_with_commands(unit_of(x->cib, resource), d, &job);
     const char *const show[] = {
         "systemctl",
         "show",
@@ -368,7 +385,6 @@ check_member(const struct service_check *x, const struct xml_node *resource, str
         "--",
         unit,
         nullptr};
-    const struct deadline d = deadline_cap(x->deadline, LOOK_MS);
     OCF_BUF struct buf settings = BUF_INIT_SECRET(CIB_OUTPUT_MAX);
     OCF_BUF struct buf output = BUF_INIT(CIB_OUTPUT_MAX);
     OCF_FINDINGS struct findings found = {};

@@ -19,8 +19,8 @@ check_units(const char *root, const char *pattern, const char *suffix, bool is_e
     glob_t found = {};
 
     (void)snprintf(path, sizeof(path),
-                   "%s/etc/systemd/system/{multi-user,default,graphical}.target.wants/%s%s", root,
-                   pattern, suffix);
+                   "%s/etc/systemd/system/{multi-user,default,graphical,timers}.target.wants/%s%s",
+                   root, pattern, suffix);
     /* The name of a unit may have backslashes. */
     if (glob(path, GLOB_BRACE | GLOB_NOESCAPE, nullptr, &found) == 0) {
         for (size_t i = 0; i < found.gl_pathc; i++) {

@@ -364,6 +364,51 @@ def test_answer_of_another_node_does_not_count(shop: Runner, check: dict[str, st
     assert shop.stop("n1", stop=BY_SIGNAL).code == OK
 
 
+# --- a timer ---------------------------------------------------------------------------------------
+
+JOB = "/etc/systemd/system/nightly.service"
+
+
+@pytest.fixture
+def timer(shop: Runner) -> Iterator[Runner]:
+    """A timer without a check, whose job ignores SIGTERM."""
+    job = f"ExecStart=trap '' TERM; exec {DAEMON} 600"
+    shop.lab.exec("n1", "sh", "-ec", f'echo "$0" >{JOB}; touch {JOB[:-7]}timer', job)
+    yield Runner(shop.lab, AGENT, instance="nightly", unit="nightly.timer")
+    sh(shop, "systemctl kill --signal=SIGKILL nightly; rm -f /etc/systemd/system/nightly.*")
+
+
+def begin_run(timer: Runner) -> None:
+    sh(timer, "systemctl start nightly.service")
+    until(lambda: pids(timer), WAIT_S, "the run")
+
+
+def test_stop_of_a_timer_ends_the_run_of_its_job(timer: Runner) -> None:
+    assert (timer("n1", "validate-all").code, timer.probe("n1").code) == (OK, NOT_RUNNING)
+    assert (timer.start("n1").code, timer.monitor("n1").code) == (OK, OK)
+    begin_run(timer)
+    assert timer.stop("n1", timeout_ms=BRIEF_MS).code == OK
+    assert (pids(timer), timer.probe("n1").code) == ([], NOT_RUNNING)
+
+
+def test_run_that_outlives_its_timer_needs_a_stop(timer: Runner) -> None:
+    begin_run(timer)
+    assert timer.probe("n1").code == NOT_RUNNING, "an operator may run the job on a standby"
+    assert timer.start("n1").code == OK
+    sh(timer, "systemctl stop nightly.timer")
+    assert timer.probe("n1").code == FAILED
+    assert (timer.stop("n1", timeout_ms=BRIEF_MS).code, pids(timer)) == (OK, [])
+
+
+def test_timer_without_its_job_is_named_and_fences_no_node(timer: Runner) -> None:
+    sh(timer, f"rm {JOB}")
+    for action in ("validate-all", "start"):
+        refused = timer("n1", action)
+        assert refused.code == WRONG_HERE
+        assert "job nightly.service of the timer: systemd reports not-found" in refused.reason
+    assert timer.stop("n1").code == OK
+
+
 # --- parameters ------------------------------------------------------------------------------------
 
 UNIT = {"start": None, "stop": None, "unit": "shop"}

@@ -252,6 +252,20 @@ class TestUnit:
         run(machine, "n1", "systemctl reset-failed shop")
         assert act(machine, "stop").code == OK
 
+    def test_stop_of_a_timer_ends_the_run_of_its_job(self, machine: Lab) -> None:
+        install_unit(machine, "Type=oneshot", "KillMode=process")
+        lines = "'[Timer]' OnActiveSec=1 AccuracySec=1 Unit=shop.service"
+        run(machine, "n1", f"printf '%s\\n' {lines} >/etc/systemd/system/nightly.timer")
+        run(machine, "n1", "systemctl daemon-reload")
+        timer = {"unit": "nightly.timer", "check": ""}
+        assert act(machine, "start", **timer).code == OK
+        until(lambda: len(processes(machine, "n1").split()) == 2, SETTLE_S, "the run")
+        assert act(machine, "monitor", interval_ms=INTERVAL_MS, **timer).code == OK
+        assert act(machine, "stop", **timer).code == OK
+        assert processes(machine, "n1") == ""
+        assert act(machine, "monitor", **timer).code == NOT_RUNNING
+        run(machine, "n1", "systemctl reset-failed")
+
     @pytest.mark.parametrize("setting", ["KillMode=process", "ExecStop=/bin/sleep 6002"])
     def test_stop_leaves_no_process(self, machine: Lab, setting: str) -> None:
         install_unit(machine, setting, "Restart=always")
