@@ -17,9 +17,14 @@
 /* XPath of the constraints that keep resources together. */
 #define TIES "constraints/rsc_colocation[not(starts-with(@score, '-') or @score='0')]"
 
+/* XPath of the orders that hold a start back. */
+#define MANDATORY_ORDERS "constraints/rsc_order[not(@kind != 'Mandatory' or @score='0')]"
+
 /* XPath of the orders that stop the later resource with the earlier one. */
-#define ORDERS                                                                                     \
-    "constraints/rsc_order[not(@kind != 'Mandatory' or @score='0' or @symmetrical='false')]"
+#define ORDERS MANDATORY_ORDERS "[not(@symmetrical='false')]"
+
+/* XPath of the rules that `ocf-aws apply` keeps for a resource. They name each prepared node. */
+#define PREPARED_NODES "constraints/rsc_location[@id='%s-on-prepared-nodes']"
 
 /* XPath of the ids of a primitive, and of its group and clone. */
 #define IDS_OF "//resources//primitive[@id='%s']/ancestor-or-self::*/@id"
@@ -92,6 +97,26 @@ tie(const struct ties *t, size_t one, size_t other, bool is_mandatory)
     }
 }
 
+/* An address is no companion, because the service is of no use without it. */
+static bool
+makes_companion(const struct cib *c, const struct xml_node *colocation)
+{
+    const struct xml_node *top = resource_top(resource_find(c, cib_attribute(colocation, "rsc")));
+    OCF_FREE const struct xml_node **all = nullptr;
+
+    if (top == nullptr || cib_boolean(xml_attribute(colocation, "influence"), true) ||
+        cib_score(cib_attribute(colocation, "score")) < CIB_INFINITY) {
+        return false;
+    }
+    all = resource_primitives(top);
+    for (size_t i = 0; all[i] != nullptr; i++) {
+        if (!resource_is_address(c, all[i]) && !resource_has_type(c, all[i], "IPaddr2")) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* An address for readers stays with a standby, so it is a service of its own. */
 static void
 apply_colocations(const struct ties *t, bool are_mandatory)
@@ -105,7 +130,8 @@ apply_colocations(const struct ties *t, bool are_mandatory)
             xml_select_all(all[i], "resource_set[not(" FOR_STANDBY("@role") ")]/resource_ref");
         size_t first = position_of(t, cib_attribute(all[i], "rsc"));
 
-        if ((cib_score(cib_attribute(all[i], "score")) >= CIB_INFINITY) != are_mandatory) {
+        if ((cib_score(cib_attribute(all[i], "score")) >= CIB_INFINITY) != are_mandatory ||
+            makes_companion(t->cib, all[i])) {
             continue;
         }
         tie(t, first, position_of(t, cib_attribute(all[i], "with-rsc")), are_mandatory);
@@ -171,6 +197,34 @@ drop_items(struct services *list)
     list->n = 0;
 }
 
+static bool
+follows(const struct cib *c, const struct services *list, const struct service *s,
+        const struct service *leader)
+{
+    while (s != nullptr && s != leader) {
+        s = services_host_of(c, list, s);
+    }
+    return s != nullptr;
+}
+
+/* A colocation that would close a loop is left out, so each chain of hosts ends. */
+static void
+note_hosts(const struct cib *c, const struct services *list)
+{
+    OCF_FREE const struct xml_node **all = xml_select_all(c->root, TIES "[@influence]");
+
+    for (size_t i = 0; all[i] != nullptr; i++) {
+        struct service *s = services_containing(c, list, cib_attribute(all[i], "rsc"));
+        const struct service *host =
+            services_containing(c, list, cib_attribute(all[i], "with-rsc"));
+
+        if (s != nullptr && host != nullptr && makes_companion(c, all[i]) &&
+            !follows(c, list, services_named(c, list, host->name), s)) {
+            s->host = host->name;
+        }
+    }
+}
+
 static void
 collect(const struct ties *t, struct services *ret)
 {
@@ -187,6 +241,7 @@ collect(const struct ties *t, struct services *ret)
             ARRAY_PUSH(&ret->items, &ret->n, &s);
         }
     }
+    note_hosts(t->cib, ret);
 }
 
 static size_t
@@ -215,6 +270,14 @@ is_alone(const struct cib *c, const struct service *s)
     return true;
 }
 
+/* A companion often has no clients, and `ocf-aws apply` ties each address that a file has. */
+static bool
+may_want_address(const struct cib *c, const struct service *s)
+{
+    return count_addresses(c, s) == 0 && s->host == nullptr &&
+           xml_select(c->root, PREPARED_NODES, s->id) == nullptr;
+}
+
 /* Return the service without an address that most likely wants one, or nullptr. */
 static const struct service *
 without_address(const struct cib *c, const struct services *list)
@@ -222,7 +285,7 @@ without_address(const struct cib *c, const struct services *list)
     const struct service *found = nullptr;
 
     for (const struct service *s = list->items; s < list->items + list->n; s++) {
-        if (count_addresses(c, s) == 0 && (found == nullptr || resource_is_promotable(s->main))) {
+        if (may_want_address(c, s) && (found == nullptr || resource_is_promotable(s->main))) {
             found = s;
         }
     }
@@ -325,6 +388,60 @@ services_named(const struct cib *c, const struct services *list, const char *nam
         }
     }
     return services_containing(c, list, name);
+}
+
+struct service *
+services_host_of(const struct cib *c, const struct services *list, const struct service *s)
+{
+    return s->host == nullptr ? nullptr : services_named(c, list, s->host);
+}
+
+static bool
+has_first_run(const struct cib *c, const struct xml_node *order, const struct xml_node *state)
+{
+    OCF_FREE const struct xml_node **all =
+        resource_primitives(resource_find(c, cib_attribute(order, "first")));
+
+    for (size_t i = 0; all[i] != nullptr; i++) {
+        if (simulation_instance(state, resource_id(all[i]),
+                                cib_is(order, "first-action", "promote"), nullptr) == nullptr) {
+            return false;
+        }
+    }
+    return true;
+}
+
+const struct service *
+services_awaited_by(const struct cib *c, const struct services *list, const struct service *s,
+                    const struct xml_node *state)
+{
+    OCF_FREE const struct xml_node **all = xml_select_all(
+        c->root, MANDATORY_ORDERS "[not(@first-action='stop' or @first-action='demote' or "
+                                  "@then-action='stop' or @then-action='demote')]");
+
+    for (size_t i = 0; all[i] != nullptr; i++) {
+        const struct service *first =
+            service_has(c, s, cib_attribute(all[i], "then"))
+                ? services_containing(c, list, cib_attribute(all[i], "first"))
+                : nullptr;
+
+        if (first != nullptr && first != s && !has_first_run(c, all[i], state)) {
+            return first;
+        }
+    }
+    return nullptr;
+}
+
+bool
+service_awaits_preparation(const struct cib *c, const struct service *s, const char *node)
+{
+    for (size_t i = 0; i < s->n_members; i++) {
+        if (xml_select(c->root, PREPARED_NODES "[not(rule/expression/@value='%s')]",
+                       resource_id(resource_top(s->members[i])), node) != nullptr) {
+            return true;
+        }
+    }
+    return false;
 }
 
 struct standby *

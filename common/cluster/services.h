@@ -10,6 +10,9 @@ struct finding_kind;
 /*
  * Pacemaker knows only resources. A service is what groups and colocations keep together on one
  * active node. Fence devices, and clones that are alike on all nodes, belong to none.
+ *
+ * A colocation without influence, as the key `with` makes it, joins nothing. Its dependent is a
+ * companion: a service of its own that follows its host, and whose failures leave the host alone.
  */
 
 enum service_state {
@@ -31,7 +34,7 @@ enum takeover {
 struct standby {
     const char *node;
     enum takeover takeover;
-    const struct finding_kind *why; /* nullptr for YES and NEVER */
+    const struct finding_kind *why; /* nullptr for YES, and usually for NEVER */
     uint64_t checked_s;             /* the time of the node's oldest result, or 0 */
     uint64_t ran_s;                 /* when the service last ran there; 0 if it was never seen to */
     uint64_t watched_s;             /* since when the node would know that; 0 if it has not said */
@@ -60,7 +63,9 @@ struct service {
     const struct xml_node **members; /* the primitives */
     size_t n_members;
     const struct xml_node *main; /* the member whose node is the active one */
+    const char *host;            /* the name of the service that it follows, or nullptr */
     /* overview_make() sets the following members. */
+    bool has_clients; /* it has an address or a port */
     enum service_state state;
     const char *active;      /* "" if there is no active node */
     const char *destination; /* of a move or a recovery, else "" */
@@ -71,6 +76,7 @@ struct service {
     /* What keeps the destination from taking the service, or nullptr. */
     const struct finding_kind *obstacle;
     bool awaits_fencing; /* of the active node */
+    const char *awaited; /* the name of the service that holds its start back, or nullptr */
     struct standby *standbys;
     size_t n_standbys;
 };
@@ -133,6 +139,21 @@ bool service_is_replicated(const struct service *s);
  */
 const struct xml_node *service_order_after(const struct cib *c, const struct service *s,
                                            const char *primitive, const char **ret_action);
+
+/*! \brief Return the host of a companion, or nullptr for another service. */
+struct service *services_host_of(const struct cib *c, const struct services *list,
+                                 const struct service *s);
+
+/*!
+ * \brief Find a service that \p s must start after, and that does not run in a simulated state
+ *
+ * \return nullptr if no mandatory order holds the start of \p s back
+ */
+const struct service *services_awaited_by(const struct cib *c, const struct services *list,
+                                          const struct service *s, const struct xml_node *state);
+
+/*! \brief Whether a service is kept from a node until `ocf-aws apply` has prepared that node. */
+bool service_awaits_preparation(const struct cib *c, const struct service *s, const char *node);
 
 /*! \brief Whether a service has a primitive, group or clone. */
 bool service_has(const struct cib *c, const struct service *s, const char *resource);

@@ -143,7 +143,7 @@ require_other_nodes(struct operation *op, const struct service *s, const char *n
                        "せるなら --force を指定してください",
                        s->name, node);
     }
-    if (s->state == SERVICE_DISABLED || s->state == SERVICE_ELSEWHERE ||
+    if (s->state == SERVICE_DISABLED || s->state == SERVICE_ELSEWHERE || s->host != nullptr ||
         (own != nullptr && own->takeover == TAKEOVER_NEVER)) {
         return STATUS_OK;
     }
@@ -206,7 +206,7 @@ require_dispensable(struct operation *op, const char *node)
     set_attribute(configured(&copy, node), "standby", "on");
     STEP(operation_expect(
         op, simulation_run(&copy, operation_limit(op, SIMULATION_MS), &result, &e), &e));
-    victims = move_victims(op, &result, nullptr);
+    victims = move_victims(op, &result, nullptr).others;
     if (victims[0] != '\0') {
         return GIVE_UP(op,
                        "without %s the cluster would stop %s; if that is intended, first run "
@@ -228,7 +228,7 @@ choose_moves(struct operation *op, const char *node, struct move **ret, size_t *
     *ret = pool_keep(calloc(all->n + 1, sizeof(**ret)));
     *ret_n = 0;
     for (const struct service *s = all->items; s < all->items + all->n; s++) {
-        if (s->state == SERVICE_RUNNING && strcmp(s->active, node) == 0) {
+        if (s->state == SERVICE_RUNNING && strcmp(s->active, node) == 0 && s->host == nullptr) {
             STEP(move_choose(op, s, nullptr, false, &(*ret)[(*ret_n)++]));
         }
     }
@@ -401,7 +401,8 @@ tell_back(struct operation *op, const char *node)
          s < op->o.services.items + op->o.services.n; s++) {
         const struct standby *b = service_standby(s, node);
 
-        if (s->state != SERVICE_RUNNING || (b != nullptr && b->takeover == TAKEOVER_UNKNOWN)) {
+        if (s->state != SERVICE_RUNNING ||
+            (b != nullptr && (b->takeover == TAKEOVER_UNKNOWN || b->takeover == TAKEOVER_NO))) {
             unknown = pool_add_word(unknown, s->name);
         } else if (strcmp(s->active, node) == 0) {
             TELL(op, "%s runs on %s", "%s は %s で稼働しています", s->name, node);

@@ -29,7 +29,12 @@ constexpr int ANSWER_MS = 90000;
 static struct deadline
 patience_for(const struct operation *op, const struct service *s)
 {
-    return operation_limit(op, service_is_replicated(s) ? 90000 : SCHEDULER_MS);
+    /* Orders that are not symmetrical may form a loop. */
+    for (size_t i = 0; s->awaited != nullptr && i < op->o.services.n; i++) {
+        s = services_named(op->o.cib, &op->o.services, s->awaited);
+    }
+    return operation_limit(
+        op, service_is_replicated(s) && s->state != SERVICE_DISABLED ? 90000 : SCHEDULER_MS);
 }
 
 /* Return a failure of a resource on a node that the earlier CIB does not have. */
@@ -243,6 +248,8 @@ move_await_running(struct operation *op, const char *service, const struct servi
 struct timing {
     struct stopwatch watch;
     uint64_t began_ms;
+    bool has_clients;
+    bool is_of_companion; /* whose failure is none of the command */
 };
 
 static void
@@ -255,6 +262,8 @@ timing_done(struct timing *x)
 static void
 timing_start(struct operation *op, const struct service *s, struct timing *ret)
 {
+    ret->has_clients = s->has_clients;
+    ret->is_of_companion = s->host != nullptr;
     if (s->evidence.level >= EVIDENCE_NODE) {
         stopwatch_start(&ret->watch, op->o.cib, s, operation_limit(op, ANSWER_MS));
     }
@@ -277,6 +286,18 @@ tell_outage(struct operation *op, const struct move *m, struct stopwatch *w)
     TELL(op, "%s runs on %s and answers; clients waited %.1f s%s",
          "%s は %s で稼働し、応答しています。クライアントの待ち時間は %.1f 秒でした%s", m->name,
          m->to, (double)w->longest_ms / MS_PER_S, limit);
+}
+
+static void
+tell_arrival(struct operation *op, const struct move *m, const struct timing *x, uint64_t at_ms)
+{
+    outcome_add_move(&op->t->outcome, m->name, m->from, m->to, nullptr);
+    TELL(op, "%s runs on %s after %.1f s%s", "%s は %s で稼働しています (所要 %.1f 秒)%s", m->name,
+         m->to, (double)(at_ms - x->began_ms) / MS_PER_S,
+         x->has_clients
+             ? TEXT(op, "; this node cannot ask it, so try it from a client",
+                    "。このノードからは応答を確認できないため、クライアントから確認してください")
+             : "");
 }
 
 static enum status
@@ -303,11 +324,7 @@ await_answer(struct operation *op, const struct move *m, const struct cib *befor
     struct glance g = {};
 
     if (!x->watch.is_running) {
-        outcome_add_move(&op->t->outcome, m->name, m->from, m->to, nullptr);
-        TELL(op, "%s runs on %s after %.1f s; this node cannot ask it, so try it from a client",
-             "%s は %s で稼働しています (所要 %.1f "
-             "秒)。このノードからは応答を確認できないため、クライアントから確認してください",
-             m->name, m->to, (double)(arrived_ms - x->began_ms) / MS_PER_S);
+        tell_arrival(op, m, x, arrived_ms);
         return STATUS_OK;
     }
     stopwatch_follow(&x->watch, m->to, d);
@@ -317,6 +334,11 @@ await_answer(struct operation *op, const struct move *m, const struct cib *befor
          (best = stopwatch_best(&x->watch, arrived_ms)) != ASK_ANSWERED;) {
         if (best == ASK_SILENT && deadline_now_ms(d) > arrived_ms + CONNECTION_MS) {
             return explain_silence(op, m, ret_failure);
+        }
+        if (deadline_left_ms(d) == 0 && x->is_of_companion) {
+            *ret_failure = TEXT(op, "%s on %s does not answer %s", "%s (%s) は %s に応答しません",
+                                m->name, m->to, op->own);
+            return STATUS_OK;
         }
         if (deadline_left_ms(d) == 0) {
             return GIVE_UP(op,
@@ -390,6 +412,33 @@ others_start(struct operation *op, const struct move *m, struct other **ret)
     return STATUS_OK;
 }
 
+/* Wait for one attempt to start a companion beside its host. */
+static enum status
+await_companion(struct operation *op, struct other *o, const struct cib *before)
+{
+    const struct service *s = nullptr;
+    const char *failure = nullptr;
+
+    STEP(operation_follow(op, 0));
+    STEP(operation_service(op, o->move.service, &s));
+    o->move.to = pool_format("%s", s->state == SERVICE_RUNNING ? s->active : s->destination);
+    if (o->move.to[0] == '\0') {
+        operation_explain(op, s, nullptr);
+        failure =
+            TEXT(op, "%s does not run on any node", "%s はどのノードでも稼働していません", s->name);
+    } else if (s->state != SERVICE_RUNNING) {
+        STEP(move_await_arrival(op, &o->move, before, &failure));
+    }
+    STEP(failure == nullptr ? await_answer(op, &o->move, before, &o->timing, &failure) : STATUS_OK);
+    if (failure != nullptr) {
+        operation_tell(op, failure);
+        TELL(op, "the move stands without %s; see: ocf-aws status %s",
+             "%s を除き、切り替えは完了しています。確認: ocf-aws status %s", o->move.name,
+             o->move.name);
+    }
+    return STATUS_OK;
+}
+
 static enum status
 others_await(struct operation *op, struct other *list, const struct cib *before, uint64_t began_ms)
 {
@@ -397,9 +446,13 @@ others_await(struct operation *op, struct other *list, const struct cib *before,
         const struct service *s = nullptr;
         const char *failure = nullptr;
 
+        o->timing.began_ms = began_ms;
+        if (o->timing.is_of_companion) {
+            STEP(await_companion(op, o, before));
+            continue;
+        }
         STEP(move_await_running(op, o->move.service, &s));
         o->move.to = pool_format("%s", s->active);
-        o->timing.began_ms = began_ms;
         STEP(await_answer(op, &o->move, before, &o->timing, &failure));
         STEP(failure == nullptr ? STATUS_OK : operation_give_up(op, failure));
     }
@@ -481,6 +534,10 @@ move_run(struct operation *op, const struct move *m)
     if (m->disturbed[0] != '\0') {
         TELL(op, "constraints make these services restart or move too: %s",
              "制約により、次のサービスも再起動または移動します: %s", m->disturbed);
+    }
+    if (m->stranded[0] != '\0') {
+        TELL(op, "these services stop, because %s cannot run them: %s",
+             "次のサービスは %s で稼働できないため、停止します: %s", m->to, m->stranded);
     }
     if (op->is_dry_run) {
         tell_steps(op, s, m);

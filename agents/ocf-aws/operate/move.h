@@ -16,6 +16,7 @@ struct move {
     const char *from; /* "" if it runs nowhere */
     const char *to;
     const char *disturbed; /* the other services that restart or move with it */
+    const char *stranded;  /* the companions that cannot follow it */
     struct lease_constraint *constraints;
     size_t n;
 };
@@ -37,9 +38,15 @@ const char *move_plan(const struct operation *op, const struct service *s, const
 /*! \brief Return why the service would not stay without the constraints, or nullptr if it would. */
 const char *move_would_return(const struct operation *op, const struct service *s, const char *to);
 
-/*! \brief Return the names of the running services but \p except that a changed CIB would stop. */
-const char *move_victims(const struct operation *op, const struct simulation *result,
-                         const struct service *except);
+/* The names of running services, with spaces between. */
+struct victims {
+    const char *companions; /* no move is refused for their sake */
+    const char *others;
+};
+
+/*! \brief Return the running services but \p except that a changed CIB would stop. */
+struct victims move_victims(const struct operation *op, const struct simulation *result,
+                            const struct service *except);
 
 /* --- move_target.c --- */
 
@@ -86,7 +93,7 @@ enum status move_await_running(struct operation *op, const char *service,
 
 /* --- readiness.c --- */
 
-/*! \brief Wait until a node can take over a service, or for nullptr all that it may run. */
+/*! \brief Wait until a node can take over a service, or for nullptr all but companions. */
 enum status readiness_await(struct operation *op, const char *node, const char *service);
 
 /*! \brief Whether a standby can take over, or with --force is not known to be unable. */

@@ -42,7 +42,8 @@ move_make(const struct operation *op, const struct service *s, const char *to,
                      .name = pool_format("%s", s->name),
                      .from = pool_format("%s", s->active),
                      .to = pool_format("%s", to),
-                     .disturbed = ""};
+                     .disturbed = "",
+                     .stranded = ""};
 
     /* The other members follow the promoted data. */
     for (size_t i = 0; i < s->n_members; i++) {
@@ -55,20 +56,22 @@ move_make(const struct operation *op, const struct service *s, const char *to,
     return m;
 }
 
-const char *
+struct victims
 move_victims(const struct operation *op, const struct simulation *result,
              const struct service *except)
 {
-    const char *names = "";
+    struct victims v = {"", ""};
 
     for (const struct service *s = op->o.services.items;
          s < op->o.services.items + op->o.services.n; s++) {
         if (s != except && s->state == SERVICE_RUNNING &&
             !service_runs_in(result->after, s, nullptr)) {
-            names = pool_add_word(names, s->name);
+            const char **names = s->host != nullptr ? &v.companions : &v.others;
+
+            *names = pool_add_word(*names, s->name);
         }
     }
-    return names;
+    return v;
 }
 
 static const char *
@@ -82,7 +85,8 @@ disturbed(const struct operation *op, const struct simulation *result, const str
             op->o.cib, &op->o.services,
             resource_id(resource_find(op->o.cib, cib_attribute(*a, "resource"))));
 
-        if (s != nullptr && s != moved && s->state == SERVICE_RUNNING) {
+        if (s != nullptr && s != moved && s->state == SERVICE_RUNNING &&
+            service_runs_in(result->after, s, nullptr)) {
             names = pool_add_word(names, s->name);
         }
     }
@@ -94,7 +98,7 @@ try_move(const struct operation *op, const struct service *s, struct move *m)
 {
     OCF_SIMULATION struct simulation result = {};
     OCF_CIB struct cib copy = {};
-    const char *victims = nullptr;
+    struct victims victims = {};
     struct err e = {};
 
     cib_copy(op->o.cib, &copy);
@@ -112,13 +116,14 @@ try_move(const struct operation *op, const struct service *s, struct move *m)
     }
     m->disturbed = disturbed(op, &result, s);
     victims = move_victims(op, &result, s);
-    return victims[0] == '\0'
+    m->stranded = victims.companions;
+    return victims.others[0] == '\0'
                ? nullptr
                : TEXT(op,
                       "the move would stop %s; if that is intended, first run ocf-aws stop for it",
                       "切り替えると %s が停止します。意図した動作であれば、先に ocf-aws stop "
                       "で停止してください",
-                      victims);
+                      victims.others);
 }
 
 const char *

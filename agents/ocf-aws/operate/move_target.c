@@ -22,7 +22,11 @@ is_at_rest(const struct overview *o, const char *service)
         service == nullptr ? nullptr : services_named(o->cib, &o->services, service);
 
     for (const struct finding *f = o->findings.items; f < o->findings.items + o->findings.n; f++) {
-        if (is_passing(f) &&
+        const struct service *subject =
+            services_containing(o->cib, &o->services, finding_get(f, "resource"));
+
+        /* A companion whose start keeps failing never comes to rest. */
+        if (is_passing(f) && (subject == nullptr || subject->host == nullptr) &&
             (s == nullptr || f->kind->scope == SCOPE_NODE || service_is_subject(o->cib, s, f))) {
             return false;
         }

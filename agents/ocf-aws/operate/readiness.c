@@ -20,7 +20,7 @@ readiness_lacking(const struct operation *op, const char *node, const char *serv
          s < op->o.services.items + op->o.services.n; s++) {
         const struct standby *b = service_standby(s, node);
 
-        if ((service == nullptr || strcmp(service, s->id) == 0) &&
+        if ((service == nullptr ? s->host == nullptr : strcmp(service, s->id) == 0) &&
             (s->state == SERVICE_MOVING || s->state == SERVICE_DOWN ||
              (b != nullptr && !readiness_accepts(op, b) && b->takeover != TAKEOVER_NEVER))) {
             return s;

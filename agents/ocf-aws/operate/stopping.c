@@ -136,7 +136,7 @@ plan_stop(struct operation *op, const struct service *only, const char **ret_top
 {
     OCF_SIMULATION struct simulation result = {};
     OCF_CIB struct cib copy = {};
-    const char *victims = nullptr;
+    const char *victims = "";
     struct err e = {};
 
     cib_copy(op->o.cib, &copy);
@@ -158,7 +158,11 @@ plan_stop(struct operation *op, const struct service *only, const char **ret_top
     buf_adds(ret, "</resources>");
     STEP(operation_expect(
         op, simulation_run(&copy, operation_limit(op, SIMULATION_MS), &result, &e), &e));
-    victims = only == nullptr ? "" : move_victims(op, &result, only);
+    if (only != nullptr) {
+        const struct victims v = move_victims(op, &result, only);
+
+        victims = v.companions[0] == '\0' ? v.others : pool_add_word(v.others, v.companions);
+    }
     if (victims[0] != '\0') {
         return GIVE_UP(
             op, "that would also stop %s; stop it first, or use --all",
@@ -392,7 +396,9 @@ pin(struct operation *op, const struct service *only, struct move *ret)
                  "%s は stop --all で停止したものではないため、そのままにします", s->name);
         } else if (only == nullptr || s == only) {
             STEP(s->state == SERVICE_RUNNING ? STATUS_OK : forget_failed_starts(op, s));
-            *ret = move_make(op, s, former_node(op, s, IS_AVAILABLE), MOVE_BY_BAN);
+            /* The host of a companion may have moved meanwhile. */
+            *ret = move_make(op, s, s->host != nullptr ? "" : former_node(op, s, IS_AVAILABLE),
+                             MOVE_BY_BAN);
             STEP(operation_expect(
                 op,
                 ret->to[0] == '\0'

@@ -36,6 +36,22 @@ await_standby(struct operation *op, const struct move *m)
 }
 
 static enum status
+refuse_companion(struct operation *op, const struct service *s)
+{
+    const struct service *leader = s;
+
+    while (leader->host != nullptr) {
+        leader = services_host_of(op->o.cib, &op->o.services, leader);
+    }
+    return leader == s
+               ? STATUS_OK
+               : GIVE_UP(op, "%s runs where %s is active. To move both, run: ocf-aws switchover %s",
+                         "%s は %s の稼働系ノードで動きます。両方を切り替えるには: ocf-aws "
+                         "switchover %s",
+                         s->name, leader->name, leader->name);
+}
+
+static enum status
 switch_over(struct operation *op)
 {
     const char *name = op->call->argument;
@@ -47,6 +63,7 @@ switch_over(struct operation *op)
 
     STEP(operation_look(op));
     STEP(operation_service(op, name, &s));
+    STEP(refuse_companion(op, s));
     STEP(to == nullptr ? STATUS_OK : operation_node(op, to, &(const struct xml_node *){nullptr}));
     if (to == nullptr && s->destination[0] != '\0') {
         return GIVE_UP(op, "%s is on its way to %s; say with --to where it is to run",

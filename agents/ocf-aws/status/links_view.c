@@ -72,7 +72,8 @@ view_links(struct terminal *t, const struct overview *o, const struct service *s
         add_links(t, o, s, b->node);
         if (b->takeover == TAKEOVER_YES) {
             SAY(t, "    to move: ocf-aws switchover %s --to %s\n",
-                "    切り替えるには: ocf-aws switchover %s --to %s\n", s->name, b->node);
+                "    切り替えるには: ocf-aws switchover %s --to %s\n",
+                s->host != nullptr ? s->host : s->name, b->node);
         } else {
             SAY(t, "    see [%s] below\n", "    下の [%s] を参照\n", b->why->id);
         }

@@ -30,9 +30,12 @@ enum verdict {
     FAILOVER_UNKNOWN,
     CLIENTS_NOT_KNOWN,
     NOT_SEEN,
+    STARTING,
     MOVING,
     DISABLED,
     NO_FAILOVER,
+    NOT_RUNNING,
+    WAITING,
     SOME_LOST,
     LOST,
     N_VERDICTS
@@ -43,6 +46,12 @@ verdict_of(const struct service *s)
 {
     enum takeover best = service_takeover(s);
 
+    if (s->state == SERVICE_DOWN && s->awaited != nullptr) {
+        return WAITING;
+    }
+    if (!s->has_clients && (s->state == SERVICE_MOVING || s->state == SERVICE_DOWN)) {
+        return s->state == SERVICE_MOVING ? STARTING : NOT_RUNNING;
+    }
     if (s->state != SERVICE_RUNNING) {
         static const enum verdict by_state[] = {[SERVICE_MOVING] = MOVING,
                                                 [SERVICE_DOWN] = LOST,
@@ -84,6 +93,9 @@ add_summary(struct terminal *t, const struct overview *o)
                       "変換するまで、稼働しているかは不明"},
         [MOVING] = {"moving; clients are not served until it has started",
                     "移動中で、起動が終わるまでクライアントは利用不可"},
+        [STARTING] = {"moving or starting", "移動中または起動中"},
+        [NOT_RUNNING] = {"not running", "停止中"},
+        [WAITING] = {"not running until another service does", "他のサービスを待って停止中"},
         [DISABLED] = {"disabled", "無効化されて停止中"},
         [NO_FAILOVER] = {"running, but no failover is possible",
                          "稼働中だが、フェイルオーバーは不可"},
@@ -142,7 +154,18 @@ put_clients(const struct terminal *t, const struct service *s, struct row *r)
     const char *text = seen[s->evidence.level][t->language];
 
     r->clients = SEVERITY_WARNING;
-    if (s->state == SERVICE_MOVING) {
+    if (s->awaited != nullptr) {
+        r->clients = s->state == SERVICE_DOWN ? SEVERITY_ERROR : SEVERITY_WARNING;
+        PUT(r, CLIENTS, terminal_say(t, "waits for %s", "%s を待機中"), s->awaited);
+        return;
+    }
+    if (!s->has_clients && s->clients == CLIENTS_SERVED) {
+        text = terminal_say(t, "has none", "なし");
+        r->clients = SEVERITY_NOTE;
+    } else if (!s->has_clients && s->state == SERVICE_DOWN) {
+        text = terminal_say(t, "NOT RUNNING", "停止");
+        r->clients = SEVERITY_ERROR;
+    } else if (s->state == SERVICE_MOVING) {
         text = terminal_say(t, "interrupted by the move", "移動のため中断");
     } else if (s->state == SERVICE_DISABLED) {
         text = terminal_say(t, "disabled", "無効");
@@ -191,14 +214,14 @@ put_standby(const struct terminal *t, const struct standby *b, uint64_t now_s, s
             age_s < 120 ? terminal_say(t, "yes (checked %llu s ago)", "可 (%llu 秒前に確認)")
                         : terminal_say(t, "yes (checked %llu min ago)", "可 (%llu 分前に確認)"),
             age_s < 120 ? age_s : age_s / 60);
-    } else if (b->takeover == TAKEOVER_NEVER) {
+    } else if (b->why == nullptr) {
         r->takeover = SEVERITY_NOTE;
         PUT(r, TAKEOVER, "%s",
             terminal_say(t, "no: excluded by constraints", "対象外 (制約による)"));
     } else {
-        r->takeover = b->takeover == TAKEOVER_NO ? SEVERITY_ERROR : SEVERITY_UNKNOWN;
+        r->takeover = b->takeover >= TAKEOVER_NO ? SEVERITY_ERROR : SEVERITY_UNKNOWN;
         PUT(r, TAKEOVER, "%s [%s]",
-            b->takeover == TAKEOVER_NO ? terminal_say(t, "NO", "不可")
+            b->takeover >= TAKEOVER_NO ? terminal_say(t, "NO", "不可")
                                        : terminal_say(t, "unknown", "不明"),
             b->why->id);
     }

@@ -157,6 +157,18 @@ take_pings(const struct overview *o, struct service *s)
     }
 }
 
+/* An agent of another provider may serve clients on a port that nothing tells. */
+static bool
+may_have_address(const struct overview *o, const struct service *s)
+{
+    for (size_t i = 0; i < s->n_members; i++) {
+        if (!resource_is_generic_service(o->cib, s->members[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void
 evidence_check(struct overview *o, struct service *s)
 {
@@ -167,6 +179,7 @@ evidence_check(struct overview *o, struct service *s)
     bool has_fault = false;
     bool has_miss = false;
 
+    s->has_clients = p.port != 0 || may_have_address(o, s);
     entrance_check(o->cib, s, &o->findings);
     if (s->state != SERVICE_RUNNING) {
         return;

@@ -77,8 +77,9 @@ awaits_ticket(const struct overview *o, const struct xml_node *member, const cha
 
 /* Report why a member does not run, and will not. */
 static enum service_state
-explain_stop(struct overview *o, const struct service *s, const struct xml_node *member)
+explain_stop(struct overview *o, struct service *s, const struct xml_node *member)
 {
+    const struct service *first = services_awaited_by(o->cib, &o->services, s, o->plan.after);
     const char *ticket = nullptr;
 
     for (size_t i = 0; i < s->n_members; i++) {
@@ -104,8 +105,13 @@ explain_stop(struct overview *o, const struct service *s, const struct xml_node 
     if (known_postgresql_is_former(o->cib, member)) {
         return SERVICE_UNKNOWN;
     }
-    if (resource_is_promotable(member) &&
-        simulation_instance(o->plan.before, resource_id(member), false, nullptr) != nullptr) {
+    if (first != nullptr) {
+        s->awaited = first->name;
+        FINDING(&o->findings, "service-held-back", "resource", s->id, "service", s->name, "first",
+                first->name);
+    } else if (resource_is_promotable(member) &&
+               simulation_instance(o->plan.before, resource_id(member), false, nullptr) !=
+                   nullptr) {
         FINDING(&o->findings, "none-promoted", "resource", resource_id(member));
     } else {
         FINDING(&o->findings, "service-down", "resource", resource_id(member));
@@ -193,12 +199,18 @@ last_step_s(const struct overview *o)
 }
 
 static void
-report_move(struct overview *o, const struct service *s)
+report_move(struct overview *o, struct service *s)
 {
+    const struct service *first = services_awaited_by(o->cib, &o->services, s, o->plan.before);
     uint64_t step_s = last_step_s(o);
 
     FINDING(&o->findings, "service-moving", "resource", s->id, "service", s->name, "destination",
             s->destination);
+    if (first != nullptr) {
+        s->awaited = first->name;
+        FINDING(&o->findings, "service-starts-later", "resource", s->id, "service", s->name,
+                "first", first->name);
+    }
     if (o->snapshot->at_s >= step_s + STEP_S) {
         FINDING(&o->findings, "move-stands-still", "resource", s->id, "service", s->name,
                 "destination", s->destination, "at", NUMBER(step_s));

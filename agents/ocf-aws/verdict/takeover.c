@@ -110,22 +110,29 @@ assume_confirmation(const struct cib *copy)
     }
 }
 
-/* Simulate that all services of an active node must go to one standby. */
+/* The services of an active node must leave it. */
+struct trial {
+    const char *active;
+    const char *standby;
+    const struct service *only; /* that must go to the standby; nullptr if all must */
+};
+
 static int
-simulate(const struct overview *o, const char *active, const char *standby, struct simulation *ret,
-         struct err *e)
+simulate(const struct overview *o, struct trial t, struct simulation *ret, struct err *e)
 {
     OCF_FREE const struct xml_node **others =
-        xml_select_all(o->plan.before, "nodes/node[@name != '%s']", standby);
+        xml_select_all(o->plan.before, "nodes/node[@name != '%s']", t.standby);
     OCF_CIB struct cib copy = {};
 
     cib_copy(o->cib, &copy);
     assume_confirmation(&copy);
     for (const struct service *s = o->services.items; s < o->services.items + o->services.n; s++) {
-        for (size_t i = 0; strcmp(s->active, active) == 0 && i < s->n_members; i++) {
+        for (size_t i = 0; strcmp(s->active, t.active) == 0 && i < s->n_members; i++) {
             for (size_t k = 0; others[k] != nullptr; k++) {
-                simulation_ban(&copy, resource_id(resource_top(s->members[i])),
-                               cib_attribute(others[k], "name"));
+                if (t.only == nullptr || t.only == s || cib_is(others[k], "name", t.active)) {
+                    simulation_ban(&copy, resource_id(resource_top(s->members[i])),
+                                   cib_attribute(others[k], "name"));
+                }
             }
         }
     }
@@ -297,13 +304,40 @@ judge(struct overview *o, const struct service *s, const char *node,
     return b;
 }
 
+/* A service that must start after another one needs that to run, but not on the same node. */
+static struct standby
+judge_with_orders(struct overview *o, const struct service *s, const char *node,
+                  const struct simulation *result)
+{
+    OCF_SIMULATION struct simulation alone = {};
+    const struct service *first = nullptr;
+    struct standby b = {};
+
+    if (result != nullptr && !service_runs_in(result->after, s, node) &&
+        services_awaited_by(o->cib, &o->services, s, result->after) != nullptr &&
+        simulate(o, (struct trial){s->active, node, s}, &alone, &(struct err){}) == 0) {
+        result = &alone;
+        first = services_awaited_by(o->cib, &o->services, s, alone.after);
+    }
+    b = judge(o, s, node, result);
+    if (b.takeover == TAKEOVER_NEVER && first != nullptr &&
+        first != services_host_of(o->cib, &o->services, s) && find_ban(o, s, node) == nullptr &&
+        !service_awaits_preparation(o->cib, s, node)) {
+        b.takeover = TAKEOVER_NO;
+        b.why = FINDING(&o->findings, "takeover-held-back", "resource", s->id, "service", s->name,
+                        "node", node, "first", first->name)
+                    ->kind;
+    }
+    return b;
+}
+
 static void
 try_standby(struct overview *o, const char *active, const char *node)
 {
     OCF_SIMULATION struct simulation result = {};
     struct err e = {};
 
-    if (simulate(o, active, node, &result, &e) < 0) {
+    if (simulate(o, (struct trial){active, node, nullptr}, &result, &e) < 0) {
         FINDING(&o->findings, "scheduler-not-asked", "node", node, "error", e.text);
     }
     for (struct service *s = o->services.items; s < o->services.items + o->services.n; s++) {
@@ -311,12 +345,66 @@ try_standby(struct overview *o, const char *active, const char *node)
             const struct finding *ran =
                 report_fact(report_find(snapshot_report(o->snapshot, node), PART_ANSWER, s->id),
                             "ran", nullptr);
-            struct standby b = judge(o, s, node, e.code < 0 ? nullptr : &result);
+            struct standby b = judge_with_orders(o, s, node, e.code < 0 ? nullptr : &result);
 
             b.ran_s = ran == nullptr ? 0 : finding_get_number(ran, "value");
             b.watched_s = ran == nullptr ? 0 : finding_get_number(ran, "watched");
             ARRAY_PUSH(&s->standbys, &s->n_standbys, &b);
         }
+    }
+}
+
+/* A companion gets to a node only if its hosts do. */
+static void
+follow_hosts(const struct overview *o, const struct service *s, struct standby *b)
+{
+    if (find_ban(o, s, b->node) != nullptr || service_awaits_preparation(o->cib, s, b->node)) {
+        return;
+    }
+    for (const struct service *host = services_host_of(o->cib, &o->services, s); host != nullptr;
+         host = services_host_of(o->cib, &o->services, host)) {
+        const struct standby *of_host = service_standby(host, b->node);
+
+        /* The scheduler refuses the companion as if by a constraint when it refuses the host. */
+        if (of_host != nullptr &&
+            (of_host->takeover > b->takeover ||
+             (of_host->takeover == TAKEOVER_NO && b->takeover == TAKEOVER_NEVER))) {
+            b->takeover = of_host->takeover;
+            b->why = of_host->why;
+        }
+    }
+}
+
+/* A node without a copy of the data needs more than that, and may be there only for its vote. */
+static bool
+lacks_only_preparation(const struct overview *o, const struct service *s, const char *node)
+{
+    bool lacks = service_awaits_preparation(o->cib, s, node);
+
+    for (; lacks && s != nullptr; s = services_host_of(o->cib, &o->services, s)) {
+        lacks = !service_is_replicated(s) && find_ban(o, s, node) == nullptr;
+    }
+    return lacks;
+}
+
+static void
+check_preparation(struct overview *o, const char *node)
+{
+    OCF_BUF struct buf names = BUF_INIT(CIB_OUTPUT_MAX);
+
+    for (const struct service *s = o->services.items; s < o->services.items + o->services.n; s++) {
+        struct standby *b = service_standby(s, node);
+
+        if (!lacks_only_preparation(o, s, node)) {
+            continue;
+        }
+        BUF_CAT(&names, names.len == 0 ? "" : " ", s->name);
+        if (b != nullptr && b->takeover == TAKEOVER_NEVER) {
+            b->why = catalogue_find("node-not-prepared");
+        }
+    }
+    if (names.len > 0) {
+        FINDING(&o->findings, "node-not-prepared", "node", node, "services", buf_str(&names));
     }
 }
 
@@ -471,15 +559,24 @@ takeover_check(struct overview *o)
         if (s->state == SERVICE_MOVING && fails_everywhere(o, s, nodes)) {
             report_repeated_start(o, s);
         }
-        if (s->state != SERVICE_RUNNING) {
-            continue;
-        }
-        for (size_t i = 0; !is_tried && nodes[i] != nullptr; i++) {
+        for (size_t i = 0; s->state == SERVICE_RUNNING && !is_tried && nodes[i] != nullptr; i++) {
             if (!cib_is(nodes[i], "name", s->active)) {
                 try_standby(o, s->active, cib_attribute(nodes[i], "name"));
             }
         }
-        (void)overview_drop(o, is_irrelevant, s);
-        conclude(o, s);
+    }
+    for (struct service *s = o->services.items; s < o->services.items + o->services.n; s++) {
+        for (size_t i = 0; i < s->n_standbys; i++) {
+            follow_hosts(o, s, &s->standbys[i]);
+        }
+        if (s->state == SERVICE_RUNNING) {
+            (void)overview_drop(o, is_irrelevant, s);
+            conclude(o, s);
+        }
+    }
+    for (size_t i = 0; nodes[i] != nullptr; i++) {
+        if (cib_is(nodes[i], "type", "member")) {
+            check_preparation(o, cib_attribute(nodes[i], "name"));
+        }
     }
 }

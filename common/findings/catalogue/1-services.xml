@@ -8,6 +8,20 @@
     <details>If there is no other finding, constraints or scores exclude all nodes: crm_simulate -sL shows the scores.</details>
     <details-ja>他に検出項目がなければ、制約やスコアによって全ノードが除外されています。スコアは crm_simulate -sL で確認できます。</details-ja>
   </finding>
+  <finding id="service-held-back" scope="resource" severity="error" clients="lost">
+    <cause>{service} does not run, because it waits for {first}, which does not run</cause>
+    <cause-ja>{service} は、停止している {first} を待っているため、起動できません</cause-ja>
+    <remedy>start or repair {first}; {service} then starts by itself</remedy>
+    <remedy-ja>{first} を起動または修復する。その後、{service} は自動的に起動する</remedy-ja>
+    <details>The keys after, needs and with, or an order constraint, make a service wait for another one and its addresses.</details>
+    <details-ja>キー after、needs、with または順序制約により、サービスは相手のサービスとそのアドレスを待ちます。</details-ja>
+  </finding>
+  <finding id="service-starts-later" scope="resource" severity="note">
+    <cause>{service} waits for {first}, which has not started yet</cause>
+    <cause-ja>{service} は、{first} の起動の完了を待っています</cause-ja>
+    <remedy>none is needed while {first} is starting</remedy>
+    <remedy-ja>{first} が起動中であれば、対処は不要</remedy-ja>
+  </finding>
   <finding id="none-promoted" scope="resource" severity="error" clients="lost">
     <cause>{resource} runs only as a standby, and no node is promoted</cause>
     <cause-ja>{resource} は待機系としてのみ稼働しており、どのノードも昇格されません</cause-ja>

@@ -13,6 +13,20 @@
     <remedy-ja>フェイルオーバーさせたい場合は、待機系に対して自分で設定した禁止やルールを解除する (スコアは crm_simulate -sL で確認できる)。ocf-aws setup、DRBD、フェンスエージェントが作成した制約は削除しない</remedy-ja>
     <command>{command}</command>
   </finding>
+  <finding id="node-not-prepared" scope="node" severity="warning">
+    <cause>{node} is not prepared for these services, so it cannot take them over: {services}</cause>
+    <cause-ja>{node} は次のサービスの準備が済んでいないため、引き継げません: {services}</cause-ja>
+    <remedy>run ocf-aws apply FILE with the file that has these services</remedy>
+    <remedy-ja>これらのサービスを記述したファイルを指定して、ocf-aws apply FILE を実行する</remedy-ja>
+    <details>A node that joins the cluster later runs no service until apply has prepared it.</details>
+    <details-ja>後からクラスターに参加したノードは、apply で準備するまでサービスを実行しません。</details-ja>
+  </finding>
+  <finding id="takeover-held-back" scope="resource" severity="warning" failover="suspended">
+    <cause>{node} could not start {service} after a failover, because that waits for {first}, which would not run</cause>
+    <cause-ja>フェイルオーバーしても {first} が稼働しないため、それを待つ {service} を {node} で起動できません</cause-ja>
+    <remedy>start {first}, or repair it or its standbys, as its findings say</remedy>
+    <remedy-ja>{first} を起動するか、その検出項目に従って {first} またはその待機系を修復する</remedy-ja>
+  </finding>
   <finding id="standby-tunnel-down" scope="resource" severity="warning" failover="impossible">
     <cause>the tunnel {connection} is down on {node}, so it could not serve clients</cause>
     <cause-ja>{node} はトンネル {connection} が切断されているため、引き継いでも通信できません</cause-ja>
