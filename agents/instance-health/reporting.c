@@ -6,6 +6,7 @@
 #include "base/log.h"
 #include "base/parse.h"
 #include "check/renewal.h"
+#include "cluster/activity.h"
 #include "cluster/lease.h"
 #include "cluster/node_attribute.h"
 #include "cluster/resources.h"
@@ -21,9 +22,9 @@
 /*
  * What the CIB had when the report was last renewed: "ADMIN_EPOCH EPOCH EVENTS REQUEST NEXT_TIME".
  * The entry exists only while the report, if there is one, is published. Its number changes with
- * the kinds of parts, so that an upgrade renews the report at once.
+ * what a renewal writes, so that an upgrade renews at once.
  */
-#define SEEN_KEY "report-seen-2"
+#define SEEN_KEY "report-seen-3"
 enum { ADMIN_EPOCH, EPOCH, EVENTS, REQUEST, NEXT, N_FIELDS };
 
 /*
@@ -143,6 +144,7 @@ reporting_renew(struct ocf_ctx *ctx, bool is_for_all, struct err *why)
         }
         return true;
     }
+    activity_list(&c, reporting_own_name());
     lease_sweep(&c, ctx->deadline);
     is_settled = missed_failures_count(&c, reporting_own_name(), ctx->deadline);
     is_settled = lost_monitors_restart(ctx, &c, reporting_own_name()) && is_settled;

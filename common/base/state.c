@@ -52,8 +52,12 @@ open_private_dir(struct cache *c, const char *parent)
 {
     struct stat st;
 
-    if (access(parent, F_OK) < 0 && mkdir(parent, 0755) < 0 && errno != EEXIST) {
-        return errno;
+    if (access(parent, F_OK) < 0) {
+        if (mkdir(parent, 0755) == 0) {
+            (void)chmod(parent, 0755); /* Pacemaker's umask would hide cluster/activity.h's marks */
+        } else if (errno != EEXIST) {
+            return errno;
+        }
     }
     (void)mkdir(c->dir, S_ISVTX | 0700); /* if this fails, open() reports the problem */
     c->dir_fd = open(c->dir, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
@@ -75,10 +79,16 @@ open_private_dir(struct cache *c, const char *parent)
     return (st.st_mode & 077) == 0 ? 0 : EPERM;
 }
 
+const char *
+state_parent(const char *rsctmp)
+{
+    return rsctmp == nullptr || rsctmp[0] == '\0' ? DEFAULT_RSCTMP : rsctmp;
+}
+
 void
 cache_open(struct cache *c, const char *rsctmp)
 {
-    const char *parent = rsctmp == nullptr || rsctmp[0] == '\0' ? DEFAULT_RSCTMP : rsctmp;
+    const char *parent = state_parent(rsctmp);
 
     *c = (struct cache){.dir_fd = -1, .error = ENAMETOOLONG};
     if (snprintf(c->dir, sizeof(c->dir), "%s/ocf-aws", parent) < (int)sizeof(c->dir)) {

@@ -62,7 +62,7 @@
  *   accepts nginx FILE             the configuration on which nginx-accepts has passed
  *   event-since AGENT RESOURCE     monotonic time in ms when instance-health last saw an event
  *   report AGENT RESOURCE          see check/report.h
- *   report-seen-2 AGENT RESOURCE   see reporting.c of instance-health
+ *   report-seen-3 AGENT RESOURCE   see reporting.c of instance-health
  *   history-seen AGENT RESOURCE    see recording.c of instance-health
  *   reach AGENT RESOURCE           see reach.c of instance-health
  *   services-returned AGENT RESOURCE
@@ -82,6 +82,9 @@ struct cache {
     char dir[160];       /* path of the directory, for messages */
     int error; /* errno that explains why dir_fd is -1; EPERM: the directory is not private */
 };
+
+/*! \brief Return \p rsctmp, the value of HA_RSCTMP, or its default for nullptr and "". */
+const char *state_parent(const char *rsctmp);
 
 /*!
  * \brief Open the state directory

@@ -8,6 +8,7 @@
 #include "base/log.h"
 #include "base/process.h"
 #include "base/version.h"
+#include "cluster/activity.h"
 #include "findings/validation.h"
 #include "ocf/actions.h"
 #include "ocf/link.h"
@@ -387,6 +388,36 @@ exit_code_without_memory(const struct ocf_ctx *ctx)
     return ctx->operation == OCF_OP_RELOAD ? PCMK_OCF_OK : PCMK_OCF_UNKNOWN_ERROR;
 }
 
+static enum activity_role
+role_found(int code)
+{
+    if (code == PCMK_OCF_RUNNING_PROMOTED || code == PCMK_OCF_DEGRADED_PROMOTED) {
+        return ACTIVITY_PROMOTED;
+    }
+    return code == PCMK_OCF_OK || code == PCMK_OCF_DEGRADED ? ACTIVITY_STARTED : ACTIVITY_STOPPED;
+}
+
+/*
+ * Only a role that Pacemaker has given to this node gets a mark. A probe may find the resource on
+ * several nodes, and no stop follows one that finds nothing.
+ */
+static void
+update_mark(const struct ocf_ctx *ctx, int code)
+{
+    const enum activity_role found = role_found(code);
+    const enum activity_role given =
+        ocf_is_promoted_monitor() ? ACTIVITY_PROMOTED : ACTIVITY_STARTED;
+
+    if (ctx->operation == OCF_OP_PROMOTE && code == PCMK_OCF_OK) {
+        activity_mark(ctx->instance, ACTIVITY_PROMOTED);
+    } else if ((ctx->operation == OCF_OP_START && code == PCMK_OCF_OK) ||
+               (ocf_is_active_monitor(ctx) && found == given)) {
+        activity_mark(ctx->instance, found);
+    } else if (ctx->operation == OCF_OP_MONITOR || ctx->operation == OCF_OP_PROBE) {
+        activity_unmark(ctx->instance, found);
+    }
+}
+
 static int
 run_action(const struct ocf_agent *agent, enum ocf_operation operation, struct deadline clock)
 {
@@ -428,12 +459,18 @@ run_action(const struct ocf_agent *agent, enum ocf_operation operation, struct d
     cache_open(&ctx.cache, getenv("HA_RSCTMP"));
     ctx.client = (struct aws_client){.options = &ctx.aws_params->client, .cache = &ctx.cache};
     ocf_hold_repeated_warning(&ctx);
+    if (ctx.operation == OCF_OP_STOP || ctx.operation == OCF_OP_DEMOTE) {
+        activity_unmark(ctx.instance, ACTIVITY_STOPPED);
+    }
     if (ctx.operation == OCF_OP_STOP) {
         code = stop_what_is_held(&ctx);
     } else {
         code = ctx.operation == OCF_OP_PROBE ? probe_what_is_held(&ctx) : load_and_run(&ctx);
     }
     no_memory_exits_with(code);
+    if (ocf_is_run_by_cluster()) {
+        update_mark(&ctx, code);
+    }
     ocf_print_findings(&ctx);
     ocf_end_repeated_warning(&ctx, code);
     ocf_update_fault(&ctx, code);

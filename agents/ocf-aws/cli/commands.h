@@ -8,6 +8,7 @@
 #define EACH_COMMAND(X)                                                                            \
     X(status)                                                                                      \
     X(check)                                                                                       \
+    X(is_active)                                                                                   \
     X(switchover)                                                                                  \
     X(drain)                                                                                       \
     X(undrain)                                                                                     \
