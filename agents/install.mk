@@ -31,7 +31,7 @@ FENCE_DIR := $(DESTDIR)$(SBINDIR)
 WRAPPER_DIR := $(DESTDIR)$(OCF_ROOT)/resource.d/ocf-aws
 PROGRAM_DIR := $(DESTDIR)$(LIBEXECDIR)/ocf-aws
 DROP_IN   := $(DESTDIR)$(PREFIX)/lib/systemd/system/pacemaker.service.d/10-ocf-aws.conf
-EXAMPLES  := $(filter-out xml/parts/% xml/scenarios/%,$(wildcard xml/*/*)) xml/parts/README.md
+EXAMPLES  := $(wildcard xml/*/*)
 ACCEPTANCE := ocf-aws-acceptance
 COMPLETION := $(DESTDIR)$(DATADIR)/bash-completion/completions/$(COMMAND)
 DOCS      := README.md README.ja.md COPYING cts/README.md cts/lab/README.md \
@@ -50,9 +50,9 @@ install: all man
 	    mv -f $(AGENT_DIR)/.$$a.new $(AGENT_DIR)/$$a || exit; done
 	for a in $(FENCE_AGENTS); do install -m 755 $(B)/fence/$$a $(FENCE_DIR)/.$$a.new && \
 	    mv -f $(FENCE_DIR)/.$$a.new $(FENCE_DIR)/$$a || exit; done
-	$(call install_renamed,$(DECIDE) $(DATABASE) $(ACCEPTS) $(LIBEXEC),$(PROGRAM_DIR))
+	$(call install_renamed,$(DECIDE) $(DATABASE) $(ACCEPTS) $(LIBEXEC) $(AWS_SCRIPT),$(PROGRAM_DIR))
+	$(call install_renamed,$(STEPS),$(PROGRAM_DIR)/steps)
 	$(call install_renamed,$(WRAPPERS),$(WRAPPER_DIR))
-	$(call install_renamed,$(B)/scenarios/*,$(DESTDIR)$(DATADIR)/ocf-aws/scenarios)
 	install -m 755 $(B)/bin/$(COMMAND) $(DESTDIR)$(BINDIR)/.$(COMMAND).new
 	mv -f $(DESTDIR)$(BINDIR)/.$(COMMAND).new $(DESTDIR)$(BINDIR)/$(COMMAND)
 	install -D -m 644 agents/$(COMMAND)/$(COMMAND).1 $(DESTDIR)$(MANDIR)/man1/$(COMMAND).1

@@ -1,13 +1,16 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-# Joins the shell programs from their parts, and writes the ready configurations.
+# Joins the shell programs from their parts.
 
 # They run in /usr/libexec/ocf-aws, the path by which configurations name them.
 LIBEXEC   := $(addprefix $(B)/libexec/,watchdog mirror drbd-fence-peer drbd-try-handler drbd-secret import)
 # The agents of the provider ocf-aws, which wrap other agents and programs.
 WRAPPERS  := $(addprefix $(B)/provider/,remote-copy drbd Filesystem)
-READY     := $(patsubst xml/%,$(B)/%,$(wildcard xml/scenarios/*))
+# What `ocf-aws apply` runs on the nodes.
+STEPS     := $(patsubst agents/%,$(B)/libexec/%,$(wildcard agents/steps/*))
+# `ocf-aws plan` puts the values of the services before this text. Only main.sh acts.
+AWS_SCRIPT := $(B)/libexec/aws.sh
 
-all: $(LIBEXEC) $(WRAPPERS) $(READY) $(B)/scenarios.made
+all: $(LIBEXEC) $(WRAPPERS) $(STEPS) $(AWS_SCRIPT)
 
 $(B)/provider/remote-copy: agents/remote-copy/remote-copy
 $(B)/provider/Filesystem: agents/volume/Filesystem
@@ -30,19 +33,14 @@ $(LIBEXEC) $(WRAPPERS):
 	chmod 755 $@.new
 	@mv -f $@.new $@
 
-$(READY): $(B)/%: xml/%
+$(STEPS): $(B)/libexec/%: agents/%
 	@mkdir -p $(@D)
-	install -m 644 $< $@.new
+	cp $< $@.new
 	@mv -f $@.new $@
 
-# The ready configurations. A cross build gives the EMULATOR that runs its programs. They are renamed into
-# place, because a test may be reading the old ones. Files that only an earlier build had are removed.
-$(B)/scenarios.made: xml/make-examples $(B)/bin/$(COMMAND) $(B)/libexec/watchdog $(READY) \
-                     xml/scenarios/.
-	$(QUIET) GEN $(B)/scenarios
-	set -e; new=$$(mktemp -d $@.XXXXXX); trap 'rm -r $$new' EXIT; \
-	xml/make-examples $$new $(EMULATOR) $(B)/bin/$(COMMAND); \
-	for f in $(filter-out $(READY),$(wildcard $(B)/scenarios/*)); do \
-	    [ -e "$$new/$${f##*/}" ] || rm -f "$$f"; done; \
-	mv -f $$new/* $(B)/scenarios
-	@touch $@
+$(AWS_SCRIPT): $(patsubst %,agents/aws-script/%.sh,tables networks plan marks nodes instances policies roles groups \
+               routes transit-gateways addresses records target-groups topic in-use terraform main)
+	@mkdir -p $(@D)
+	$(QUIET) GEN $@
+	sed '/^# SPDX-/d' $^ >$@.new
+	@mv -f $@.new $@

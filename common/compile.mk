@@ -4,7 +4,7 @@
 CFLAGS  ?= -O2 -g
 WERROR  ?= $(if $(CI),-Werror)
 
-PKGS      := libqb libcurl libcrypto json-c libxml-2.0 libmnl libpq
+PKGS      := libqb libcurl libcrypto json-c libxml-2.0 libmnl libpq yaml-0.1
 # Only the headers of these are used. Pacemaker's libraries change their names with each major
 # version, so an agent that was linked with one would not start after an upgrade.
 HEADER_PKGS := pacemaker
@@ -48,11 +48,8 @@ DECIDE   := $(B)/libexec/decide
 DATABASE := $(B)/libexec/postgresql
 # The check that the agent of nginx runs.
 ACCEPTS  := $(B)/libexec/nginx-accepts
-# The checker of xml/parts, which only the build runs.
-CHECKER  := $(B)/check-parts
-CHECKER_SOURCES := $(wildcard agents/$(COMMAND)/setup/checker*.c)
 DATABASE_SOURCES := $(wildcard agents/postgresql/commands/*.c agents/postgresql/checks/*.c)
-sources_of = $(filter-out $(CHECKER_SOURCES) $(DATABASE_SOURCES),$(filter agents/$1/%,$(SOURCES)))
+sources_of = $(filter-out $(DATABASE_SOURCES),$(filter agents/$1/%,$(SOURCES)))
 
 # Tests lie in tests/ beside what they test. Programs are test_*, tool_* and fuzz_*; what else is
 # there belongs to all programs of the folder, and what is in common/tests to those of all folders.
@@ -110,25 +107,10 @@ $(B)/catalogue.c: $(RECOMMENDED) $(CATALOGUE) common/findings/catalogue/. common
 	  sed -e "$$($(call each_recommended,s/@\1@/\2/g))" -e 's/^ *//; s/[\\"]/\\&/g; s/.*/"&"/' $(CATALOGUE); \
 	  echo '"</catalogue>";'; } >$@
 
-# The parts of `ocf-aws setup`, as one string. The recommended values are the first part.
-# The files of the steps follow, without their licence lines.
-PARTS := $(sort $(wildcard xml/parts/*.xml))
-STEPS := $(sort $(wildcard xml/parts/*/*.sh))
+# The random numbers of the command must not come from the helpers for fuzzing.
+$(B)/tests/test_notify: private TEST_LIB :=
 
-$(B)/parts.c: $(RECOMMENDED) $(PARTS) $(STEPS) xml/parts/README.md xml/parts/. $(wildcard xml/parts/*/.) $(CHECKER)
-	$(QUIET) CHECK xml/parts
-	$(EMULATOR) $(CHECKER) xml/parts $$($(call each_recommended,\1))
-	{ echo 'const char parts_xml[] = "<parts><part>"'; \
-	  { $(call each_recommended,<set name="\1" value="\2"/>); echo '</part>'; cat $(PARTS); \
-	    echo '<part>'; for f in $(STEPS); do echo "<source name=\"$${f#xml/parts/}\">"; \
-	    sed '1d; s/&/\&amp;/g; s/</\&lt;/g; s/>/\&gt;/g' $$f; echo '</source>'; done; echo '</part>'; } | \
-	  sed 's/[\\"?]/\\&/g; s/.*/"&\\n"/'; echo '"</parts>";'; } >$@
-
-$(B)/bin/$(COMMAND) $(B)/tests/test_plan_properties $(B)/tests/test_notify: $(B)/parts.o
-# The getrandom() of setup must not come from the helpers for fuzzing.
-$(B)/tests/test_plan_properties $(B)/tests/test_notify: private TEST_LIB :=
-
-$(B)/catalogue.o $(B)/parts.o: $(B)/%.o: $(B)/%.c $(B)/pkg-config
+$(B)/catalogue.o: $(B)/catalogue.c $(B)/pkg-config
 	$(QUIET) CC $<
 	$(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) -c -o $@ $<
 
@@ -142,7 +124,7 @@ $(LIB) $(TEST_LIB):
 objects_of = $(patsubst %.c,$(B)/obj/%.o,$1)
 
 # Renamed into place: a cluster may be running the old one.
-$(PROGRAMS) $(DECIDE) $(DATABASE) $(ACCEPTS) $(CHECKER): $(LIB)
+$(PROGRAMS) $(DECIDE) $(DATABASE) $(ACCEPTS): $(LIB)
 	@mkdir -p $(@D)
 	$(QUIET) LD $@
 	$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@.new $(filter %.o,$^) $(LIB) $(PKG_LIBS)
@@ -152,7 +134,6 @@ $(foreach p,$(PROGRAMS),$(eval $p: $(call objects_of,$(call sources_of,$(notdir 
 $(DECIDE): $(call objects_of,$(call sources_of,drbd))
 $(DATABASE): $(call objects_of,$(DATABASE_SOURCES) $(filter-out %/postgresql.c,$(call sources_of,postgresql)))
 $(ACCEPTS): $(call objects_of,$(call sources_of,nginx))
-$(CHECKER): $(call objects_of,$(CHECKER_SOURCES) agents/$(COMMAND)/setup/kinds.c)
 
 # The source of a test program, the helpers beside it, and the agent that it tests without its main().
 linked_with = $1 $(foreach s,$(filter $(dir $1)%,$(TEST_SOURCES)),$(if \
@@ -169,11 +150,5 @@ $(TESTS) $(TOOLS): $(TEST_LIB) $(LIB)
 	    $(shell pkg-config --libs cmocka libssl)
 
 tests: $(TESTS) $(TOOLS)
-
-# These tests read the ready configurations of their build.
-READERS := test_cluster_settings test_watchdog_settings
-
-$(READERS:%=$(B)/obj/common/check/tests/%.o): ALL_CPPFLAGS += -DREADY_DIR='"$(B)/scenarios"'
-tests $(READERS:%=check-%): $(B)/scenarios.made
 
 -include $(wildcard $(B)/obj/*/*/*.d $(B)/obj/*/*/*/*.d build/analyzer/*/*/*.d build/analyzer/*/*/*/*.d)

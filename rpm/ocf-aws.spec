@@ -30,6 +30,7 @@ BuildRequires:  gcc >= 14
 BuildRequires:  make
 BuildRequires:  pkgconfig
 BuildRequires:  pkgconfig(json-c) >= 0.13
+BuildRequires:  pkgconfig(yaml-0.1)
 BuildRequires:  pkgconfig(libcrypto)
 BuildRequires:  pkgconfig(libcurl) >= 7.66
 BuildRequires:  pkgconfig(libmnl)

@@ -2,11 +2,9 @@
 /* Keep the jobs of `ocf-aws` running that send notifications. No action waits for them. */
 #include "notifying.h"
 
-#include "base/array.h"
 #include "base/log.h"
-#include "base/program.h"
 #include "base/state.h"
-#include "base/text.h"
+#include "launching.h"
 
 #include <stdio.h>
 
@@ -85,29 +83,10 @@ notifying_has_command(void)
     return getenv(PARAM_PREFIX "notify_command") != nullptr;
 }
 
-/* Return our environment with one more entry, and without the variables of this action. */
-static const char **
-environment_with(const char *entry)
-{
-    static const char *const end = nullptr;
-    const char **all = nullptr;
-    size_t n = 0;
-
-    for (const char *const *own = (const char *const *)environ; *own != nullptr; own++) {
-        if (!text_begins_with(*own, "OCF_")) {
-            ARRAY_PUSH(&all, &n, own);
-        }
-    }
-    ARRAY_PUSH(&all, &n, &entry);
-    ARRAY_PUSH(&all, &n, &end);
-    return all;
-}
-
 static void
 start_job(const char *job)
 {
     const char *const argv[] = {"ocf-aws", NOTIFY_JOB_COMMAND, job, nullptr};
-    OCF_FREE const char **environment = nullptr;
     char executor[sizeof(NOTIFY_EXECUTOR_VARIABLE) + FINDING_NUMBER_MAX];
     struct err e = {};
     int rc = notify_lock_job(job, &e);
@@ -115,8 +94,7 @@ start_job(const char *job)
     if (rc >= 0) {
         (void)close(rc);
         (void)snprintf(executor, sizeof(executor), NOTIFY_EXECUTOR_VARIABLE "=%d", getppid());
-        environment = environment_with(executor);
-        rc = program_detach(argv, environment, &e);
+        rc = launching_run(argv, executor, &e);
     }
     if (rc < 0 && rc != -ERR_CONFLICT) {
         log_warning("this node sends no notifications: %s", e.text);

@@ -9,8 +9,10 @@
 #include "cluster/activity.h"
 #include "cluster/lease.h"
 #include "cluster/node_attribute.h"
+#include "cluster/node_job.h"
 #include "cluster/resources.h"
 #include "evacuation.h"
+#include "launching.h"
 #include "lost_monitors.h"
 #include "missed_failures.h"
 #include "standby_readiness.h"
@@ -41,13 +43,14 @@ constexpr int RESERVE_MS = 3000;
 /* Time limit for deleting the attributes. A stop of this resource must never time out. */
 constexpr int WITHDRAW_MS = 5000;
 
-/* XPath of this node's health, if that is green and nothing has changed. */
+/* XPath of this node's health, if that is green, nothing has changed, and no command calls it. */
 #define QUIET                                                                                      \
     "/cib[@admin_epoch=%s][@epoch=%s]/status[sum(" RENEWAL_OPERATIONS                              \
     "/@call-id) + count(" RENEWAL_FAULTS ") = %s]"                                                 \
     "[not(*/transient_attributes/*/nvpair[@name='" REPORT_REQUEST_ATTRIBUTE "'][@value > %s])]"    \
-    "/node_state[@uname='%s']/transient_attributes/*/nvpair[@name='" HEALTH_ATTRIBUTE              \
-    "'][@value='green']"
+    "/node_state[@uname='%s']/transient_attributes[not(*/nvpair[@name='" NODE_JOB_CALL             \
+    "']/@value != '')]"                                                                            \
+    "/*/nvpair[@name='" HEALTH_ATTRIBUTE "'][@value='green']"
 
 const char *
 reporting_own_name(void)
@@ -145,6 +148,7 @@ reporting_renew(struct ocf_ctx *ctx, bool is_for_all, struct err *why)
         return true;
     }
     activity_list(&c, reporting_own_name());
+    launching_answer_call(&c, reporting_own_name());
     lease_sweep(&c, ctx->deadline);
     is_settled = missed_failures_count(&c, reporting_own_name(), ctx->deadline);
     is_settled = lost_monitors_restart(ctx, &c, reporting_own_name()) && is_settled;

@@ -4,12 +4,14 @@
  *
  * This file reads the command line. docs/develop/architecture.md says what each folder does.
  */
+#include "apply/setup.h"
 #include "base/process.h"
 #include "base/version.h"
 #include "check/senders.h"
 #include "cli/commands.h"
 #include "cli/help.h"
-#include "setup/setup.h"
+#include "cli/installed.h"
+#include "cluster/node_job.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -70,7 +72,12 @@ static enum status
 run_command(struct terminal *t, const struct command *c, char **words, struct call *call)
 {
     call->argument = c->argument[0] == nullptr ? nullptr : words[0];
+    call->arguments = (const char *const *)words;
     words += call->argument != nullptr;
+    while (words[0] != nullptr && c->argument[0] != nullptr &&
+           strstr(c->argument[0], "...") != nullptr) {
+        words++;
+    }
     if (words[0] != nullptr) {
         return FAIL(t, STATUS_UNKNOWN, "\"%s\" is one argument too many; see: ocf-aws %s --help",
                     "余分な引数 \"%s\" があります。ocf-aws %s --help を参照してください", words[0],
@@ -139,19 +146,6 @@ extend_path(void)
 }
 
 static enum status
-run_with_parts(struct terminal *t,
-               const char *(*command)(struct terminal *, struct parts *, const char *const *),
-               char **arguments)
-{
-    OCF_PARTS struct parts p = {};
-    const char *problem = nullptr;
-
-    parts_open(&p, t->language);
-    problem = command(t, &p, (const char *const *)arguments);
-    return problem == nullptr ? STATUS_OK : command_fail(t, STATUS_UNKNOWN, "%s", problem);
-}
-
-static enum status
 run(struct terminal *t, int argc, char **argv)
 {
     static char help_option[] = "--help";
@@ -165,13 +159,10 @@ run(struct terminal *t, int argc, char **argv)
         argv[2] = help_option;
     }
     if (argc > 1 && strcmp(argv[1], "setup") == 0) {
-        return run_with_parts(t, setup_run, argv + 2);
-    }
-    if (argc > 1 && strcmp(argv[1], "setup-compare") == 0) {
-        return run_with_parts(t, setup_compare, argv + 2);
+        return setup_run(t, (const char *const *)argv + 2);
     }
     if (argc > 1 && strcmp(argv[1], "watchdog") == 0) {
-        (void)execv(parts_find_program("watchdog"), argv + 1);
+        (void)execv(installed_path("watchdog"), argv + 1);
         return FAIL(t, STATUS_UNKNOWN, "cannot run %s: %s", "%s を実行できません: %s", argv[1],
                     strerror(errno));
     }
@@ -205,7 +196,8 @@ main(int argc, char **argv)
     enum status status = STATUS_OK;
 
     no_memory_exits_with(STATUS_UNKNOWN);
-    if (argc > 1 && strcmp(argv[1], NOTIFY_JOB_COMMAND) == 0) {
+    if (argc > 1 &&
+        (strcmp(argv[1], NOTIFY_JOB_COMMAND) == 0 || strcmp(argv[1], NODE_JOB_COMMAND) == 0)) {
         process_forbid_dumps();
     } else {
         process_protect_secrets();

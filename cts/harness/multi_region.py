@@ -10,15 +10,14 @@ from typing import Any
 
 from lab import cluster, history
 from lab.handle import Lab
-from lab.state import LabError, until
+from lab.state import REPOSITORY, LabError, until
 from lab.topology import VIP, VIP6
 
-from harness.agent_runner import BUILD
 from harness.clusters import degraded
 from harness.service_watch import SETTLE_S, Watch, WatchedGroup
 from harness.services import WEB_PORT
 
-SCENARIOS = BUILD / "scenarios"
+SCENARIOS = REPOSITORY / "cts/recorded/templates"
 CLIENTS = ("tokyo", "osaka", "singapore")
 GROUP, ADDRESS, PROGRAM = "web", "vip", "service"
 AGENT = "transit-gateway-vip"

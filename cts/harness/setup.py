@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""An operator who protects a service with `ocf-aws setup`, from a cluster that is only formed."""
+"""An operator who protects a service with `ocf-aws setup`, `plan` and `apply`, from a cluster that is only formed."""
 
 import contextlib
 import random
@@ -23,17 +23,23 @@ from harness.held_connections import Held, wait_shared
 from harness.manual import administrator
 from harness.workstation import connected
 
-# aws.sh starts the AWS CLI up to sixty times, and pcs takes long on a machine.
+# aws.sh starts the AWS CLI up to sixty times, and apply takes long on a machine.
 SCRIPT_S = 1200
 HOME = "/root"
+SAME, REFUSED, DIFFERS, WRONG_CALL = range(4)  # exit statuses of plan
 ACKNOWLEDGED = "/tmp/acknowledged"
 _FORM = """
 printf %s "$1" >/etc/corosync/corosync.conf
+(umask 077 && printf %s "$2" >/etc/corosync/authkey)
 rm -f /var/lib/pacemaker/cib/*
 systemctl enable corosync pacemaker
 systemctl start corosync pacemaker
 sync
 """
+
+
+def file_of(name: str) -> str:
+    return f"{name}/{name}.yaml"
 
 
 def new_account(scenario: dict[str, Any]) -> dict[str, Any]:
@@ -74,7 +80,8 @@ def draw(nodes: int = 2, prefixes: tuple[str, ...] = ("ip", "sv")) -> Drawn:
 def join(lab: Lab, cluster: str, node: str, only: tuple[str, ...] = ()) -> None:
     """Start the cluster on a node that has no configuration. `only` names its nodes, if not all."""
     settings = corosync_conf(lab.topology, cluster, only)
-    lab.exec(node, "sh", "-ec", _FORM, "sh", settings, timeout_s=machines.SETTLE_S)
+    key = f"the key of {cluster} " * 16
+    lab.exec(node, "sh", "-ec", _FORM, "sh", settings, key, timeout_s=machines.SETTLE_S)
 
 
 def form_all(lab: Lab) -> None:
@@ -134,11 +141,22 @@ class Operator:
         return done.stdout
 
     def write_files(self, name: str, *options: str) -> None:
-        """Run `setup` on the first node, and copy its directory to the others. The desk gets aws.sh."""
-        first, *others = self.nodes
-        self.run(first, "ocf-aws", "setup", "--name", name, *options)
-        self.copy_files(name, *others, source=first)
+        """Have `setup` write NAME/NAME.yaml on the first node, and plan it."""
+        self.run(self.nodes[0], "ocf-aws", "setup", "--name", name, "--output", name, *options)
+        self.plan(name)
+
+    def write_file(self, name: str, text: str) -> None:
+        """Save a text as NAME/NAME.yaml on the first node."""
+        script = 'mkdir -p "$1" && printf %s "$2" >"$1/$1.yaml"'
+        self.run(self.nodes[0], "sh", "-c", script, "sh", name, text)
+
+    def plan(self, name: str, *options: str) -> subprocess.CompletedProcess:
+        """Plan the file, which the nodes may refuse, and give the desk NAME/aws.sh."""
+        first = self.nodes[0]
+        done = self.attempt(first, "ocf-aws", "plan", file_of(name), "--output", name, *options)
+        assert done.returncode in (SAME, REFUSED, DIFFERS), done.stdout
         self.copy_files(f"{name}/aws.sh", self.desk, source=first)
+        return done
 
     def copy_files(self, name: str, *targets: str, source: str) -> None:
         pack = self.lab.command(source, "tar", "-C", HOME, "-c", name)
@@ -163,10 +181,19 @@ class Operator:
     def run_aws(self, name: str, *options: str) -> str:
         return self.run(self.desk, *self.as_administrator(), "sh", f"{name}/aws.sh", *options)
 
-    def run_on_nodes(self, name: str, form: str) -> str:
-        """Run node.sh and cluster.sh, and return the output of cluster.sh."""
-        for node in self.nodes:
-            self.run(node, "sh", f"{name}/node.sh")
+    def try_apply(self, name: str, *options: str) -> subprocess.CompletedProcess:
+        """Apply the file on the first node, which may fail."""
+        argv = ["apply", "--yes", file_of(name), "--output", name, *options]
+        return self.attempt(self.nodes[0], "ocf-aws", *argv)
+
+    def remove(self, name: str) -> str:
+        """Remove a service, and give the desk the aws.sh that takes --remove."""
+        said = self.run(self.nodes[0], "ocf-aws", "remove", "--yes", name, "--output", name)
+        self.copy_files(f"{name}/aws.sh", self.desk, source=self.nodes[0])
+        return said
+
+    def apply(self, name: str, *options: str) -> str:
+        """Apply the file, and give the desk the aws.sh that takes --revoke."""
         first = self.nodes[0]
 
         def primitives() -> set[str]:
@@ -177,22 +204,26 @@ class Operator:
         must_stretch = self.lab.topology.has_machines
         known = primitives() if must_stretch else set()
         with ThreadPoolExecutor() as pool:
-            script = pool.submit(self.run, first, "sh", f"{name}/cluster.sh", form)
-            # The first monitors run while the script still waits for the last start.
-            if must_stretch:
-                until(lambda: script.done() or primitives() - known, SCRIPT_S, "the resources", 5)
-                if primitives() - known:
+            command = pool.submit(self.try_apply, name, *options)
+            # The first monitors run while apply still waits for the last start.
+            while must_stretch and not command.done():
+                until(lambda: command.done() or primitives() - known, SCRIPT_S, "resources", 5)
+                if (present := primitives()) - known:
                     machines.stretch_cluster(self.lab, first, known)
-            return script.result()
+                    known |= present
+            done = command.result()
+        assert done.returncode == 0, done.stdout
+        self.copy_files(f"{name}/aws.sh", self.desk, source=first)
+        return done.stdout
 
-    def protect(self, name: str, form: str, *options: str) -> None:
+    def protect(self, name: str, *options: str) -> None:
         """Go from the options to a cluster without problems."""
         self.write_files(name, *options)
-        self.run_files(name, form)
+        self.run_files(name)
 
-    def run_files(self, name: str, form: str) -> None:
+    def run_files(self, name: str) -> None:
         self.run_aws(name)
-        self.run_on_nodes(name, form)
+        self.apply(name)
         self.wait_well()
 
     def wait_well(self) -> None:

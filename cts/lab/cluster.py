@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Corosync and Pacemaker on the nodes: their configuration and their state."""
 
+import secrets
 import shutil
 import subprocess
 import xml.etree.ElementTree as ET
@@ -251,12 +252,15 @@ def prepare(state: State, topology: Topology, starts_at_boot: bool) -> None:
     """
     for cluster, nodes in topology.clusters.items():
         text = first_cib(topology, nodes)
+        key = secrets.token_hex(128)
         if starts_at_boot and _has_quorum_without_all(topology, nodes):
             text = _without_startup_fencing(text)
         for name in nodes:
             corosync = state.node(name) / "etc-corosync"
             corosync.mkdir()
             (corosync / "corosync.conf").write_text(corosync_conf(topology, cluster))
+            (corosync / "authkey").touch(0o400)
+            (corosync / "authkey").write_text(key)
             cibs = state.node(name) / "var-lib-pacemaker" / "cib"
             if not cibs.is_dir():
                 raise LabError("pacemaker is not installed; run 'make deps'")

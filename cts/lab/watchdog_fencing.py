@@ -17,7 +17,7 @@ from lab import node, watchdog
 from lab.state import BUILD, CLEAN_ENV, REPOSITORY, LabError, State
 
 NODE_SCRIPT = REPOSITORY / "agents" / "watchdog" / "watchdog"
-COROSYNC_CONF = REPOSITORY / "xml" / "scenarios" / "watchdog-corosync.conf"
+COROSYNC_CONF = REPOSITORY / "xml" / "examples" / "watchdog-corosync.conf"
 BOTH_LEVELS = "watchdog-ec2.xml"
 # The node's /etc/systemd/system, in its directory.
 UNIT_FILES = "etc-systemd-system"

@@ -33,7 +33,7 @@ ENDERS = ("main", "talk_end")
 OPENERS = ("open", "openat", "socket", "signalfd", "eventfd", "timerfd_create", "inotify_init1")
 # It passes on the status of the previous command. Dash and Bash differ on which one that is.
 BARE_RETURN = re.compile(r"(^|[;&|{)])\s*return\s*($|;|]]>)")
-SHIPPED_SCRIPT = re.compile(r"xml/.*\.sh|xml/parts/.*\.xml|agents/[^.]*(\.sh)?")
+SHIPPED_SCRIPT = re.compile(r"xml/.*\.sh|agents/[^.]*(\.sh)?")
 
 
 def _problem(call: Call, file_name: str) -> str | None:

@@ -40,14 +40,14 @@ lint-analyzer:
 	$(SUBMAKE) $(ANALYZED)
 
 # The parts of a program are checked when they are joined.
-lint-shell: $(B)/libexec/mirror $(B)/provider/drbd $(B)/scenarios.made
+lint-shell: $(B)/libexec/mirror $(B)/provider/drbd
 	git ls-files -z ':!*.md' ':!*.py' ':!agents/drbd/mirror' ':!agents/drbd/drbd' | \
 	    xargs -0 grep -lIE '^#! ?/bin/(ba|da)?sh' -- | \
-	    xargs shellcheck $(filter-out %.made,$^) $(B)/scenarios/*.sh
+	    xargs shellcheck $^
 
-# A step shares variables and `set -e` with other steps. test_setup.py checks those in the whole scripts.
+# A step shares variables and `set -e` with other steps. test_steps.py checks those in the whole scripts.
 lint-steps:
-	shellcheck --shell=sh --exclude=SC2034,SC2154,SC2164 $(STEPS)
+	shellcheck --shell=sh --exclude=SC2034,SC2154,SC2164 agents/steps/*.sh agents/aws-script/*.sh
 
 lint-python:
 	.venv/bin/ruff check --quiet

@@ -30,6 +30,7 @@ enum option_id {
     OPTION_FORCE,
     OPTION_YES,
     OPTION_SECRET,
+    OPTION_OUTPUT,
     OPTION_TEST,
     OPTION_HELP,
     OPTION_VERSION,
@@ -52,6 +53,7 @@ extern const struct option_row option_rows[N_OPTIONS];
 
 struct call {
     const char *argument;          /* nullptr if there is none */
+    const char *const *arguments;  /* of a command that takes several; ends with nullptr */
     const char *option[N_OPTIONS]; /* nullptr if it is not given, "" if it has no value */
 };
 
@@ -59,9 +61,10 @@ struct command {
     const char *name;
     /* For the help, by language. One in brackets is optional; nullptr if the command takes none. */
     const char *argument[2];
-    const char *summary[2]; /* nullptr for a command that only programs call */
-    unsigned options;       /* TAKES(JSON) | ... */
-    bool changes;           /* it takes --json too, and then prints its struct outcome */
+    const char *summary[2];  /* nullptr for a command that only programs call */
+    unsigned options;        /* TAKES(JSON) | ... */
+    const char *statuses[2]; /* for the help, if its exit statuses are not the usual ones */
+    bool changes;            /* it takes --json too, and then prints its struct outcome */
     enum status (*run)(struct terminal *t, const struct call *call);
 };
 

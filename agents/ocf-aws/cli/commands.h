@@ -6,6 +6,12 @@
 
 /* The commands in the order of the help. X(NAME) stands for the row command_NAME. */
 #define EACH_COMMAND(X)                                                                            \
+    X(plan)                                                                                        \
+    X(apply)                                                                                       \
+    X(export)                                                                                      \
+    X(remove)                                                                                      \
+    X(schema)                                                                                      \
+    X(node_job)                                                                                    \
     X(status)                                                                                      \
     X(check)                                                                                       \
     X(is_active)                                                                                   \

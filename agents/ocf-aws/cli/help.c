@@ -38,8 +38,8 @@ help_for_all(struct terminal *t, const struct command *const commands[])
 {
     static const struct command setup = {
         .name = "setup",
-        .summary = {"write the scripts that protect a service; see: ocf-aws setup --help",
-                    "サービスを保護するスクリプトを作成する (ocf-aws setup --help)"}};
+        .summary = {"write the file of a service; see: ocf-aws setup --help",
+                    "サービスのファイルを作成する (ocf-aws setup --help)"}};
     static const struct command watchdog = {
         .name = "watchdog",
         .summary = {"set up sbd on this node, or show its timeouts",
@@ -88,7 +88,9 @@ help_for(struct terminal *t, const struct command *c)
             add_option(t, &option_rows[id], "");
         }
     }
-    if (c->changes) {
+    if (c->statuses[0] != nullptr) {
+        SAY(t, "\nExit status: %s\n", "\n終了コード: %s\n", c->statuses[t->language]);
+    } else if (c->changes) {
         SAY(t, "\nExit status: 0 done, 1 refused, 2 begun but not complete, 3 wrong call.\n",
             "\n終了コード: 0 完了、1 拒否、2 着手したが未完了、3 呼び出しの誤り\n");
     } else if ((c->options & TAKES(BRIEF)) != 0) {

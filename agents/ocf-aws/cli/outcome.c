@@ -12,12 +12,15 @@ constexpr int PART_MAX = 1024 * 1024;
 struct outcome
 outcome_new(void)
 {
-    return (struct outcome){.errors = BUF_INIT(PART_MAX), .moves = BUF_INIT(PART_MAX)};
+    return (struct outcome){.details = BUF_INIT(4 * PART_MAX),
+                            .errors = BUF_INIT(PART_MAX),
+                            .moves = BUF_INIT(PART_MAX)};
 }
 
 void
 outcome_done(struct outcome *o)
 {
+    buf_done(&o->details);
     buf_done(&o->errors);
     buf_done(&o->moves);
 }
@@ -47,9 +50,10 @@ outcome_json(const struct outcome *o, const char *command, unsigned status, bool
 
     buf_adds(ret, "{");
     json_add_text(ret, "command", command);
-    json_add_text(ret, "result", results[status]);
+    json_add_text(ret, "result", o->result != nullptr ? o->result : results[status]);
     BUF_CAT(ret, ", \"changed\": ", o->has_changed ? "true" : "false",
             ", \"dry_run\": ", is_dry_run ? "true" : "false");
     json_add_text(ret, "error", text_trim(errors));
-    BUF_CAT(ret, ", \"moves\": [", buf_str(&o->moves), "]}\n");
+    BUF_CAT(ret, ", \"moves\": [", buf_str(&o->moves), "]", o->details.len > 0 ? ", " : "",
+            buf_str(&o->details), "}\n");
 }

@@ -7,8 +7,10 @@
 /* What a command that changes something has done, for --json. */
 struct outcome {
     bool has_changed;
-    struct buf errors; /* what it has printed as errors */
-    struct buf moves;  /* the elements of an array */
+    const char *result; /* nullptr for the word that follows from the exit status */
+    struct buf details; /* further members */
+    struct buf errors;  /* what it has printed as errors */
+    struct buf moves;   /* the elements of an array */
 };
 
 struct outcome outcome_new(void);

@@ -3,11 +3,11 @@
 #include "check/database.h"
 #include "check/node_checks.h"
 #include "cli/commands.h"
+#include "cli/installed.h"
 #include "cluster/known_services.h"
 #include "cluster/resources.h"
 #include "data/data_program.h"
 #include "operate/move.h"
-#include "setup/parts.h"
 #include "verdict/stopped_node.h"
 
 #define DATABASE_SETTINGS "/etc/ocf-aws/postgresql.conf"
@@ -15,7 +15,7 @@
 
 #define RUN(op, data, program, ...)                                                                \
     data_program_run((op), (data)->service,                                                        \
-                     (const char *const[]){parts_find_program(program), __VA_ARGS__, nullptr})
+                     (const char *const[]){installed_path(program), __VA_ARGS__, nullptr})
 
 struct data {
     const char *service;
@@ -137,7 +137,7 @@ work(struct operation *op)
     STEP(find_data(op, &data));
     bool links_socket = is_verb(op, "repair") && data.port != nullptr;
 
-    if ((data.is_database || links_socket) && access(parts_find_program("postgresql"), X_OK) < 0) {
+    if ((data.is_database || links_socket) && access(installed_path("postgresql"), X_OK) < 0) {
         return GIVE_UP(op, "install the package ocf-aws-postgresql on this node",
                        "このノードにパッケージ ocf-aws-postgresql をインストールしてください");
     }

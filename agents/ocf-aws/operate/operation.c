@@ -99,6 +99,9 @@ operation_give_up(struct operation *op, const char *why)
         return FAIL(op->t, STATUS_CRITICAL, "%s\nThe %s is not complete; see: ocf-aws status",
                     "%s\n%s は完了していません。ocf-aws status を確認してください", why, op->verb);
     }
+    if (op->unchanged != nullptr) {
+        return command_fail(op->t, STATUS_WARNING, "%s\n%s", why, op->unchanged);
+    }
     return FAIL(op->t, STATUS_WARNING, "%s\nNothing was changed.", "%s\n何も変更していません。",
                 why);
 }

@@ -25,6 +25,7 @@ struct operation {
     bool works_in_maintenance; /* it gets its turn in maintenance mode too */
     bool has_changed;          /* from then on, a failure is no refusal */
     bool was_done;             /* it has only repeated steps whose result was there */
+    const char *unchanged; /* what a refusal says instead of "Nothing was changed", or nullptr */
     const char *awaited;
     uint64_t n_pauses; /* for what is awaited */
     /* Each look replaces these, with all pointers into them. */

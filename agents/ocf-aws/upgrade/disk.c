@@ -3,9 +3,9 @@
  */
 #include "upgrade/disk.h"
 
+#include "cli/installed.h"
 #include "cluster/resources.h"
 #include "data/data_program.h"
-#include "setup/parts.h"
 #include "upgrade/patch.h"
 
 #include <errno.h>
@@ -176,7 +176,7 @@ disk_wrap_handler(struct operation *op, const struct outdated *x)
 enum status
 disk_give_secret(struct operation *op, const struct outdated *x)
 {
-    const char *const argv[] = {parts_find_program("drbd-secret"), name_of(op, x->resource),
+    const char *const argv[] = {installed_path("drbd-secret"), name_of(op, x->resource),
                                 op->call->option[OPTION_SECRET], nullptr};
 
     return data_program_run(op, resource_id(x->resource), argv);

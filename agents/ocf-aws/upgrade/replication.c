@@ -5,9 +5,9 @@
 #include "base/array.h"
 #include "base/program.h"
 #include "check/node_checks.h"
+#include "cli/installed.h"
 #include "cluster/resources.h"
 #include "data/data_program.h"
-#include "setup/parts.h"
 #include "upgrade/patch.h"
 
 #define PARAMETERS "instance_attributes/nvpair"
@@ -41,7 +41,7 @@ static const struct {
 enum status
 replication_convert_files(struct operation *op, const struct outdated *x)
 {
-    const char *const argv[] = {parts_find_program("postgresql"), "convert", nullptr};
+    const char *const argv[] = {installed_path("postgresql"), "convert", nullptr};
 
     return data_program_run(op, pool_format("%s", resource_id(x->resource)), argv);
 }
@@ -119,7 +119,7 @@ awaits_files(const struct operation *op)
 static enum status
 take_settings(struct operation *op, const struct xml_node *resource, struct xml_document *patch)
 {
-    const char *const argv[] = {parts_find_program("postgresql"), "print-parameters",
+    const char *const argv[] = {installed_path("postgresql"), "print-parameters",
                                 resource_id(resource), nullptr};
     OCF_BUF struct buf output = BUF_INIT(POOL_TEXT_MAX);
     struct err e = {};

@@ -151,9 +151,9 @@ is_founder(struct host *h)
         regions_require_first(
             h, ANSWER_UNKNOWN,
             TEXT("No database was created. Remove " SETTINGS_FILE " and " PASSWORD_FILE
-                 ", and run ocf-aws setup again with --replica.",
+                 ", and apply the file with replica: true.",
                  "データベースは作成していません。" SETTINGS_FILE " と " PASSWORD_FILE
-                 " を削除し、ocf-aws setup を --replica 付きで再実行してください。"));
+                 " を削除し、replica: true を指定したファイルを apply してください。"));
     }
     return true;
 }
@@ -278,9 +278,7 @@ command_prepare(struct host *h, const char *const[])
         SAY_PLAIN("%s has its data, and the cluster runs the database", h->name);
     } else if (first_is_before_hand_over(h)) {
         first_start(h);
-        SAY_PLAIN(
-            "the database runs on %s; run node.sh on the other nodes, and then cluster.sh here",
-            h->name);
+        SAY_PLAIN("the database runs on %s, for the other nodes to copy it", h->name);
     } else if (owes_report(h)) {
         report_copy(h);
         SAY_PLAIN("%s has a copy of the database", h->name);
@@ -297,10 +295,9 @@ plan_empty_node(struct host *h)
     directory_require_renamable(h->data);
     access_require_admitted_source(h);
     if (!is_founder(h)) {
-        const char *address = reach_active(h);
-
-        SAY_PLAIN("+ database in %s: a copy of that on %s", h->data,
-                  address == nullptr ? "the node that gets it first" : address);
+        /* A node that refuses this one is a reason to stop now. */
+        (void)reach_active(h);
+        SAY_PLAIN("+ database in %s: a copy of the active one", h->data);
     } else if (has_import(h)) {
         SAY_PLAIN("%s+ database in %s: a copy of %s", import_check(h), h->data, h->settings.import);
     } else {

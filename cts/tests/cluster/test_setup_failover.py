@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The main path of the README: `ocf-aws setup`, its three scripts, `status`, and a lost node.
+"""The main path of the README: `ocf-aws setup`, aws.sh, `apply`, `status`, and a lost node.
 
 `pytest --from-package` runs it with the programs of `make deb`.
 """
@@ -12,8 +12,6 @@ from lab.state import until
 from lab.topology import SCENARIOS, WEB_PORT
 
 pytestmark = [pytest.mark.long, pytest.mark.own_lab]
-
-CASES = [(2, "pcs"), (2, "crm"), (3, "pcs"), (3, "crm")]
 
 
 @pytest.fixture
@@ -28,11 +26,8 @@ def operator(drawn, nodes, agents, worker_id):
         yield Operator(lab)
 
 
-def protect(operator, drawn, form, options):
-    operator.write_files(drawn.name, *options.split(), "--ip", drawn.ip)
-    operator.run_aws(drawn.name)
-    assert setup.complaints(operator.run_on_nodes(drawn.name, form)) == []
-    operator.wait_well()
+def protect(operator, drawn, options):
+    operator.protect(drawn.name, *options.split(), "--ip", drawn.ip)
 
 
 def wait_recovered(operator, lost):
@@ -43,15 +38,13 @@ def wait_recovered(operator, lost):
         status.wait_for(operator.lab, node, None)
 
 
-@pytest.mark.parametrize(
-    ("nodes", "form"), [pytest.param(*CASES[0], marks=pytest.mark.basic), *CASES[1:]]
-)
-def test_nginx(operator, drawn, form):
+@pytest.mark.parametrize("nodes", [pytest.param(2, marks=pytest.mark.basic), 3])
+def test_nginx(operator, drawn, nodes):
     lab, url = operator.lab, f"http://{drawn.ip}:{WEB_PORT}/"
-    operator.plain_cli = form == "crm"
+    operator.plain_cli = nodes == 3
     services.nginx(lab)
     options = f"--service nginx --nginx-config /srv/nginx.conf --port {WEB_PORT}"
-    protect(operator, drawn, form, options)
+    protect(operator, drawn, options)
     active = served_by(lab, "client", url)
     lab.kill(active)
     assert served_by(lab, "client", url) in set(operator.nodes) - {active}
@@ -63,16 +56,16 @@ def test_hanging_nginx_is_recovered(operator, drawn):
     lab, url = operator.lab, f"http://{drawn.ip}:{WEB_PORT}/"
     services.nginx(lab)
     options = f"--service nginx --nginx-config /srv/nginx.conf --port {WEB_PORT}"
-    protect(operator, drawn, "pcs", options)
+    protect(operator, drawn, options)
     active = served_by(lab, "client", url)
     lab.exec(active, "sh", "-ec", "pkill -STOP -P $(cat /run/nginx.pid)")
     assert served_by(lab, "client", url) == active
 
 
-@pytest.mark.parametrize(("nodes", "form"), CASES)
-def test_postgresql(operator, drawn, form):
+@pytest.mark.parametrize("nodes", [2, 3])
+def test_postgresql(operator, drawn):
     lab, vip = operator.lab, f"{drawn.name}-vip"
-    protect(operator, drawn, form, "--service postgresql --data replication")
+    protect(operator, drawn, "--service postgresql --data replication")
     insert, read = create_table(operator, vip, drawn.ip)
     for _ in range(3):
         assert succeeds(lab, setup.write(insert))

@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+#ifndef OCF_AWS_NODES_H
+#define OCF_AWS_NODES_H
+
+#include "apply/system.h"
+#include "jobs/courier.h"
+
+/* The part of a plan that the nodes carry out, by the scripts of agents/steps. */
+
+struct nodes {
+    struct courier courier;
+    struct map absent;       /* NODE=WHY for those that cannot be asked */
+    const char *secret_file; /* of --secret, or nullptr */
+};
+
+/*! \brief Find the nodes that cannot be asked. */
+const char *nodes_survey(struct nodes *n, const struct system *s);
+
+/*! \brief Refuse the plan if it needs one of these, and otherwise only name them. */
+const char *nodes_check_absent(const struct nodes *n, struct system *s);
+
+/*! \brief Have the nodes look, and add their changes to the plan. Returns their refusals. */
+const char *nodes_look(struct nodes *n, struct system *s);
+
+/*! \brief Have the nodes make the changes that they have named for one script, and no others. */
+const char *nodes_act(struct nodes *n, const struct system *s, const char *script);
+
+#endif

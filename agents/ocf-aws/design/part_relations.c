@@ -1,0 +1,98 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The keys `after`, `needs` and `with`. */
+#include "design/parts.h"
+
+static const struct neighbour *
+find_neighbour(struct design *d, enum key_id key, const char *name)
+{
+    EACH (n, d->neighbours) {
+        if (is_same(n->name, name)) {
+            return n;
+        }
+    }
+    /* Without the cluster, another file may have it. */
+    REFUSE_IF(
+        d, d->facts->is_live, key, "%s %s: neither the files nor the cluster have such a service",
+        "%s %s: ファイルにもクラスターにも、この名前のサービスはありません", key_name(key), name);
+    NOTICE_IF(d, true, "%s %s is left out, because the files have no such service.",
+              "%s %s は、ファイルにそのサービスがないため省略します。", key_name(key), name);
+    return nullptr;
+}
+
+/* An order that is not symmetrical only holds a start back. */
+static void
+add_order(struct design *d, const char *first, const char *action, bool restarts)
+{
+    const struct resource *own =
+        d->mains.n > 0 ? blueprint_find(&d->b, d->mains.items[0]) : nullptr;
+
+    if (own == nullptr) {
+        return;
+    }
+    struct constraint *c = blueprint_order(
+        &d->b, pool_format("%s-%s-%s", d->name, restarts ? "needs" : "after", first), first, action,
+        resource_outer_id(own),
+        restarts
+            ? WHY("The service starts after the other one, and stops before it.",
+                  "相手のサービスの後に起動し、その前に停止する。")
+            : WHY("The service starts only after this resource of the other one, and keeps running "
+                  "without it.",
+                  "相手のこのリソースの後に起動する。そのリソースが停止しても、動作を続ける。"));
+
+    if (!restarts) {
+        map_set(&c->attributes, "symmetrical", "false");
+    }
+}
+
+/* An address may restart because of AWS, which must not stop this service. */
+static void
+follow(struct design *d, enum key_id key, const char *name)
+{
+    const struct neighbour *n = find_neighbour(d, key, name);
+
+    if (n == nullptr) {
+        return;
+    }
+    add_order(d, n->anchor, n->is_promotable ? "promote" : "start", key != KEY_AFTER);
+    EACH (id, n->followers) {
+        add_order(d, *id, "start", false);
+    }
+    if (key == KEY_WITH) {
+        struct constraint *c =
+            blueprint_colocate(&d->b, pool_format("%s-with-%s", d->name, n->anchor), d->anchor,
+                               n->anchor, n->is_promotable,
+                               WHY("The service runs where the other one is active. Without "
+                                   "influence, its failures never move that one.",
+                                   "相手のサービスの稼働系ノードで動かす。influence "
+                                   "を無効にして、故障しても相手を移動させない。"));
+
+        map_set(&c->attributes, "influence", "false");
+    }
+}
+
+static void
+add(struct design *d)
+{
+    d->has_topic[TOPIC_RELATIONS] = true;
+    REFUSE_IF(d, is_set(d->v.with) && (d->data != &data_none || is_set(d->promoted)), KEY_WITH,
+              "with is for a service without data of its own, because the data decides where this "
+              "one can run; take after or needs",
+              "with "
+              "は、自身のデータを持たないサービス用です。データのあるサービスは、データによって稼働"
+              "ノードが決まります。after または needs を指定してください");
+    if (is_set(d->v.with)) {
+        follow(d, KEY_WITH, d->v.with);
+    }
+    EACH (name, d->v.needs) {
+        if (!is_same(*name, d->v.with)) {
+            follow(d, KEY_NEEDS, *name);
+        }
+    }
+    EACH (name, d->v.after) {
+        if (!is_same(*name, d->v.with) && !list_has(d->v.needs, *name)) {
+            follow(d, KEY_AFTER, *name);
+        }
+    }
+}
+
+const struct part part_relations = {.add = add};

@@ -1,0 +1,39 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+# Pacemaker stops a service wherever a probe finds it, and fences the node if the checks then still find it.
+
+# The probe of the agent itself, under a name of which it has no record.
+is_found_by_probe() {
+    code=0
+    probe_said=$(OCF_ROOT=/usr/lib/ocf OCF_RESOURCE_INSTANCE=$name.trial OCF_RESKEY_CRM_meta_timeout=30000 \
+        OCF_RESKEY_start=${start:-true} OCF_RESKEY_stop=${stop:-true} OCF_RESKEY_user=${user:-root} \
+        OCF_RESKEY_check=$check OCF_RESKEY_check_port=$check_port OCF_RESKEY_check_url=$check_url \
+        /usr/lib/ocf/resource.d/aws/generic-service monitor 2>&1) || code=$?
+    case $code in
+    0 | 1) return 0 ;;
+    7) return 1 ;;
+    *) fail "the checks cannot be tried on $node: $probe_said" ;;
+    esac
+}
+
+has_new_check() {
+    [ -z "$service_unit" ] || is_changing check || is_changing check-port || is_changing check-url
+}
+
+# No node has the address of a new service yet, so the probe cannot show this mistake.
+is_configured || for address in $addresses; do
+    ! printf '%s\n' "$check" | grep -qwF "$address" ||
+        fail "check names $address, where the active node answers, so it would pass on a standby too; let it ask localhost"
+done
+require_failing_checks() {
+    ! is_found_by_probe ||
+        fail "the checks find the service on $node, or hang, although the cluster has not started it there${probe_said:+ ($probe_said)}.
+  If it runs, stop it. Otherwise give a check that fails without it, and a port that no other program uses."
+}
+
+# A unit that runs is tried when it has been stopped.
+is_tried_later=''
+if [ -n "$service_unit" ] && is_unit_running "$service_unit"; then
+    is_tried_later=yes
+elif [ -n "$check$check_port$check_url" ] && { ! is_configured || has_new_check; } && ! is_active_here; then
+    require_failing_checks
+fi

@@ -1,1 +1,0 @@
-../node/disk-facts.sh

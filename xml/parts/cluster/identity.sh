@@ -1,1 +1,0 @@
-../node/identity.sh

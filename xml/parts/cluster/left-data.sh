@@ -1,1 +1,0 @@
-../node/left-data.sh

@@ -1,1 +1,0 @@
-../node/mariadb-import.sh

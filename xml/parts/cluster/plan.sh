@@ -1,1 +1,0 @@
-../node/plan.sh

@@ -1,1 +1,0 @@
-../node/postgresql-version.sh

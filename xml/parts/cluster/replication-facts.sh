@@ -1,1 +1,0 @@
-../node/replication-facts.sh

@@ -1,7 +1,0 @@
-# SPDX-License-Identifier: GPL-2.0-or-later
-if [ -e "$pg_data/pg_hba.conf" ]; then
-    compare_rules change
-    [ -z "$edits" ] || queue replace_rules "$edits"
-elif [ "${formerly_admitted:-$admitted}" != "$admitted" ]; then
-    note "pg_hba.conf changes when this script runs on a node that has $pg_data"
-fi
