@@ -133,13 +133,11 @@ class Stories(suite.Suite[Plan]):
             if nodes == TWO_REGIONS:
                 records = self.directory / name
                 records.mkdir(exist_ok=True)
-                system = enter(
-                    remote_database.running(name, False, ["xml"] * 2, self._agents, records)
-                )
+                system = enter(remote_database.running(name, False, self._agents, records))
                 stack.callback(lambda: system.lab.collect(self.logs(case)))
                 player = partial(play_in_regions, system)
             else:
-                product = Product(self._agents.with_name("scenarios"), self._agents)
+                product = Product.of(self._agents)
                 drawn = draw_names(names, nodes)
                 lab = enter(postgresql_cluster.running(name, nodes, product, **drawn))
                 stack.callback(lambda: lab.collect(self.logs(case)))

@@ -13,7 +13,7 @@ from typing import Any
 from harness import replicated_postgresql as postgresql
 from lab import cluster, volume
 from lab.handle import Lab
-from lab.state import LabError
+from lab.state import TEMPLATES, LabError
 
 # A node that is frozen, or whose volume is slow, may not answer at all.
 _ANSWER_S = 10
@@ -35,8 +35,14 @@ _SUBNETS, _HOSTS = ("10.0.2", "10.0.4", "10.0.6"), (*range(4, 100), *range(101, 
 class Product:
     """What is tested: the directories of the ready configurations and of the agents."""
 
-    scenarios: Path
+    templates: Path
     agents: Path
+
+    @classmethod
+    def of(cls, agents: Path) -> Product:
+        """The build of a release up to 0.4.0 has templates of its own."""
+        own = agents.with_name("scenarios")
+        return cls(own if own.is_dir() else TEMPLATES, agents)
 
 
 def draw_names(seed: int, nodes: int) -> dict[str, Any]:
@@ -69,7 +75,7 @@ def set_up(lab: Lab, product: Product) -> None:
     # The first CIB of the lab has an older schema than that of a new cluster.
     lab.exec(next(iter(lab.topology.nodes)), "pcs", "cluster", "cib-upgrade")
     postgresql.prepare(lab)
-    postgresql.load(lab, product.scenarios)
+    postgresql.load(lab, product.templates)
 
 
 def answer(lab: Lab, node: str, *argv: str) -> str | None:

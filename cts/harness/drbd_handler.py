@@ -5,7 +5,7 @@ import re
 import shlex
 import xml.etree.ElementTree as ET
 
-from harness.multi_region import SCENARIOS
+from lab.state import TEMPLATES
 
 FILES = {"8.4": "drbd-8.4.conf", "9": "drbd.conf"}
 WRAPPER = "/usr/libexec/ocf-aws/drbd-fence-peer"
@@ -32,8 +32,8 @@ _VARIABLES = {
 
 
 def configuration(version: str) -> str:
-    """Return the file that `ocf-aws setup` writes for a version of DRBD."""
-    return (SCENARIOS / FILES[version]).read_text()
+    """Return the recorded file for a version of DRBD."""
+    return (TEMPLATES / FILES[version]).read_text()
 
 
 def without_wrapper(text: str) -> str:

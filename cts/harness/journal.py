@@ -16,7 +16,7 @@ from lab.state import BUILD, REPOSITORY
 
 # What a result depends on. Tests also run the commands of the manual.
 _SOURCES = ("Makefile", "README.md", "agents", "common", "cts", "debian", "docs", "rpm", "xml")
-_PROGRAMS = ("agents", "bin", "fence", "libexec", "provider", "scenarios")
+_PROGRAMS = ("agents", "bin", "fence", "libexec", "provider")
 # A command with other values of these variables is another run.
 _SETTINGS = ("AWS_LAB_PROFILE", "OUTAGE_MINUTES", "OUTAGE_NODES", "PYTEST_ADDOPTS")
 

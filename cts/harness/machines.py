@@ -24,20 +24,18 @@ from harness.manual import commands
 SETTLE_S = 480
 STRETCH = 3
 APT = "DEBIAN_FRONTEND=noninteractive apt-get install --quiet --yes"
-_OWN_DIRECTORY = "/opt/scenarios"
+_OWN_DIRECTORY = "/opt/operator"
 
 
 @contextlib.contextmanager
 def machines(name: str, **options: Any) -> Iterator[Lab]:
-    """Run a lab with the options of logged_lab(). Each node has its own copy of the ready files."""
+    """Run a lab with the options of logged_lab()."""
     with logged_lab(name, machines=True, **options) as lab:
-        for node in lab.topology.nodes:
-            lab.exec(node, "cp", "-r", "/usr/share/ocf-aws/scenarios", _OWN_DIRECTORY)
         yield lab
 
 
 def run(lab: Lab, block: str, *nodes: str) -> None:
-    """Run a block of the manual among the ready files: on the node of its prompt, on the given
+    """Run a block of the manual in the operator's directory: on the node of its prompt, on the given
     nodes, or on all at the same time.
     """
     prompts = set(re.findall(r"^(\w+)# ", block, flags=re.MULTILINE))
@@ -54,6 +52,14 @@ def copy(lab: Lab, source: Path, node: str, target: str) -> None:
     """Copy a file of this host to a machine."""
     with open(source, "rb") as file:
         subprocess.run(lab.command(node, "sh", "-c", 'cat >"$0"', target), stdin=file, check=True)
+
+
+def hand_out(lab: Lab, *files: Path) -> None:
+    """Copy files of this host to the operator's directory on all nodes."""
+    for node in lab.topology.nodes:
+        lab.exec(node, "mkdir", "-p", _OWN_DIRECTORY)
+        for file in files:
+            copy(lab, file, node, f"{_OWN_DIRECTORY}/{file.name}")
 
 
 def _stretched(xml: str, spared: Collection[str] = ()) -> str:

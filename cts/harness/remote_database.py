@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""PostgreSQL with two nodes in each of two regions, built only by what `ocf-aws setup` writes."""
+"""PostgreSQL with two nodes in each of two regions, built only by `ocf-aws apply` and aws.sh."""
 
 import contextlib
 import re
@@ -18,7 +18,8 @@ from lab.topology import CITIES, OSAKA, OWN_ADDRESSES, REGION, SCENARIOS, ZONE
 from harness import audit, postgresql_version, release, replicated_postgresql, setup, status, vpn
 from harness.closed_network import close
 from harness.clusters import clear_degraded, logged_lab
-from harness.replicated_postgresql import SCRIPT, Writer
+from harness.released_setup import ReleasedOperator
+from harness.replicated_postgresql import PASSWORD_FILE, SCRIPT, Writer
 from harness.setup import Operator
 
 HOST = f"db.{ZONE}".rstrip(".")
@@ -188,21 +189,31 @@ def _scenario(over_vpn: bool) -> dict[str, Any]:
     return scenario
 
 
-def _protect(operator: Operator, name: str, ways: dict[str, str], forms: list[str]) -> None:
+def _protect(operator: Operator, name: str, ways: dict[str, str]) -> None:
     lab, sites = operator.lab, [Site(operator.lab, region) for region in ways]
     password = f"{setup.HOME}/{name}/password"
     clients = ",".join(map(vpn.clients, ways))
-    for site, other, form in zip(sites, reversed(sites), forms, strict=True):
+    for site, other in zip(sites, reversed(sites), strict=True):
         remote = ",".join(lab.topology.member(node).enis[0].ip for node in other.nodes)
         options = f"--service postgresql --clients {clients} --remote-nodes {remote}".split()
         options += ways[site.region].split() + ["--replica"] * (site is sites[1])
         operator.cluster = site.cluster
         operator.write_files(name, *options)
-        for node in site.nodes if site is sites[1] else []:
-            text = lab.exec(other.nodes[0], "cat", password).stdout
-            lab.exec(node, "sh", "-c", f'printf %s "$0" >{password}', text)
         operator.run_aws(name)
-        operator.run_on_nodes(name, form)
+        if site is sites[0]:
+            operator.apply(name)
+        elif isinstance(operator, ReleasedOperator):
+            _copy_password(other, password, site.nodes, password)
+            operator.apply(name)
+        else:
+            _copy_password(other, PASSWORD_FILE, site.nodes[:1], password)
+            operator.apply(name, f"--secret={password}")
+
+
+def _copy_password(source: Site, file: str, nodes: list[str], target: str) -> None:
+    text = source.lab.exec(source.nodes[0], "cat", file).stdout
+    for node in nodes:
+        source.lab.exec(node, "sh", "-c", 'umask 077; printf %s "$0" >"$1"', text, target)
 
 
 @dataclass(frozen=True)
@@ -220,7 +231,6 @@ class System:
 def running(
     name: str,
     over_vpn: bool,
-    forms: list[str],
     agents: Path,
     directory: Path,
     released: Path | None = None,
@@ -242,7 +252,7 @@ def running(
         setup.form_all(lab)
         setup.wait_formed(lab)
         clients = {region: city + "-client" * over_vpn for region, city in CITIES.items()}
-        operator = Operator(lab, desk=clients[REGION])
+        operator = (ReleasedOperator if released else Operator)(lab, desk=clients[REGION])
         if over_vpn:
             vpn.protect(operator)
             ways = {region: f"--dns-name {HOST} --ip {ip}" for region, ip in OWN_ADDRESSES.items()}
@@ -253,7 +263,7 @@ def running(
             ways = dict.fromkeys(
                 CITIES, f"--transit-gateway-ip {drawn.ip} --transit-gateways {hubs}"
             )
-        _protect(operator, drawn.name, ways, forms)
+        _protect(operator, drawn.name, ways)
         tokyo, osaka = Site(lab, REGION), Site(lab, OSAKA)
         replicated_postgresql.create_table(lab, until(tokyo.active, WAIT_S, "a promotion"))
         host = HOST if over_vpn else drawn.ip

@@ -10,7 +10,7 @@ from typing import Any, Protocol
 
 from lab import cluster, history, netns, power
 from lab.handle import Lab
-from lab.state import REPOSITORY, LabError, until
+from lab.state import REPOSITORY, TEMPLATES, LabError, until
 
 from harness import machines, postgresql_version, replicated_postgresql
 from harness.machines import SETTLE_S, run
@@ -40,7 +40,8 @@ _NO_REPLICATION = """table ip no_replication {
 
 # --- the set-up ----------------------------------------------------------------------------------
 
-# The set-up from the templates, without `ocf-aws setup`.
+# The set-up from the templates, without `ocf-aws apply`.
+_FILES = ("drbd.conf", "drbd-8.4.conf", "drbd-postgresql.xml", "nfs.xml")
 _CREATE_DISK = (
     """\
 parted --script /dev/nvme1n1 mklabel gpt mkpart check 1MiB 33MiB mkpart drbd 33MiB 100%
@@ -62,7 +63,8 @@ n1# mount /dev/drbd0 /srv/db
 """,
 )
 # Version 0.2.0 has a template only for DRBD 9, and the machines have DRBD 8.4.
-_ADD_FILE_FOR_8_4 = """\
+_TAKE_RELEASED_FILES = """\
+cp /usr/share/ocf-aws/scenarios/* .
 [ -e drbd-8.4.conf ] || sed -e '/node-id/d; /^ *fencing /d; s/peer.9.sh/peer.sh/' \\
     -e '/meta-disk/a disk { fencing resource-and-stonith; c-min-rate 20M; c-fill-target 1M; }' \\
     drbd.conf >drbd-8.4.conf
@@ -97,12 +99,17 @@ n1# drbdadm secondary nfs
 
 @contextlib.contextmanager
 def _disk(lab_name: str, disk: str, **options: Any) -> Iterator[Lab]:
-    """Run a lab whose nodes have the disk of a service, which is mounted on n1."""
+    """Run a lab whose nodes have the disk of a service, which is mounted on n1. With the
+    `package` of a release, they use its templates.
+    """
     with machines.machines(lab_name, scenario="three-zones", nodes=2, **options) as lab:
         # The first CIB of the lab has an older schema than that of a new cluster.
         lab.exec("n1", "cibadmin", "--upgrade", "--force")
         machines.keep_the_address(lab)
-        run(lab, _ADD_FILE_FOR_8_4)
+        if "package" in options:
+            run(lab, _TAKE_RELEASED_FILES)
+        else:
+            machines.hand_out(lab, *(TEMPLATES / name for name in _FILES))
         for block in _CREATE_DISK:
             run(lab, re.sub(r"\bdb\b", disk, block))
         yield lab

@@ -98,7 +98,7 @@ def inner_address(region: str) -> str:
 
 
 def protect(operator: Operator) -> None:
-    """Set up the cluster of each region's gateways with `ocf-aws setup`, Tokyo's last."""
+    """Set up the cluster of each region's gateways with `ocf-aws apply`, Tokyo's last."""
     lab = operator.lab
     configure(lab)
     for region in reversed(VPN_SITES):
@@ -111,7 +111,7 @@ def protect(operator: Operator) -> None:
             --ping-source {inner_address(region)} --ping-target {inner_address(far)}"""
         operator.write_files("gateway", *choices.split())
         operator.run_aws("gateway")
-        operator.run_on_nodes("gateway", "xml")
+        operator.apply("gateway")
 
 
 def public_ip(lab: Lab, gateway: Member) -> str:

@@ -105,7 +105,7 @@ def watchdog_fencing(topology: Topology, nodes: dict[str, Member]) -> WatchdogFe
         return None
     token_ms = TOKEN_BETWEEN_REGIONS_MS if _spans_regions(nodes) else None
     after_ec2 = topology.fence_agent != NO_FENCE_AGENT
-    return WatchdogFencing(tuple(nodes), token_ms, after_ec2, topology.agents)
+    return WatchdogFencing(tuple(nodes), token_ms, after_ec2)
 
 
 def first_cib(topology: Topology, nodes: dict[str, Member]) -> str:

@@ -16,6 +16,9 @@ from typing import Any
 ROOT = Path("/run/aws-lab")
 REPOSITORY = Path(__file__).resolve().parents[2]
 BUILD = Path(os.environ.get("OCF_AWS_BUILD", REPOSITORY / "build"))
+EXAMPLES = REPOSITORY / "xml" / "examples"
+# The templates of 0.4.0. The clusters that users have made from them must keep working.
+TEMPLATES = REPOSITORY / "cts" / "recorded" / "templates"
 DEFAULT_NAME = "lab"
 LONG_PAUSE_S = 1.0
 LONGEST_PAUSE_S = 15

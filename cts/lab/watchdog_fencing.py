@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Configures a cluster to fence by watchdog: alone, or as the second level after EC2.
 
-All values come from the ready configurations, so the lab runs what users get.
+All values come from the installed script, the example of corosync.conf and a recorded configuration.
 """
 
 import re
@@ -11,18 +11,21 @@ import xml.etree.ElementTree as ET
 from collections.abc import Collection
 from dataclasses import dataclass
 from functools import cached_property
-from pathlib import Path
 
 from lab import node, watchdog
-from lab.state import BUILD, CLEAN_ENV, REPOSITORY, LabError, State
+from lab.state import CLEAN_ENV, EXAMPLES, REPOSITORY, TEMPLATES, LabError, State
 
 NODE_SCRIPT = REPOSITORY / "agents" / "watchdog" / "watchdog"
-COROSYNC_CONF = REPOSITORY / "xml" / "examples" / "watchdog-corosync.conf"
+COROSYNC_CONF = EXAMPLES / "watchdog-corosync.conf"
 BOTH_LEVELS = "watchdog-ec2.xml"
 # The node's /etc/systemd/system, in its directory.
 UNIT_FILES = "etc-systemd-system"
 # The directory in State.watchdog(NODE) below which NODE_SCRIPT writes.
 STAGED = "staged"
+
+
+def ready_configuration(name: str) -> ET.Element:
+    return ET.parse(TEMPLATES / name).getroot()
 
 
 @dataclass(frozen=True)
@@ -32,21 +35,11 @@ class WatchdogFencing:
     nodes: Collection[str]
     token_ms: int | None  # None is Corosync's default
     after_ec2: bool
-    agents: Path | None = None
-
-    def ready_configuration(self, name: str) -> ET.Element:
-        """Read a file from the build of the agents. A directory with nothing but agents has no such
-        files, so the present build stands in. Raises LabError if that lacks the file too.
-        """
-        for build in (self.agents.parent, BUILD) if self.agents else (BUILD,):
-            if (file := build / "scenarios" / name).exists():
-                return ET.parse(file).getroot()
-        raise LabError(f"there is no {file}; run 'make' first")
 
     @cached_property
     def _first_level(self) -> dict[str, str]:
         """The options of fence_ec2_instance in the ready configuration."""
-        device = _find(self.ready_configuration(BOTH_LEVELS), ".//*[@type='fence_ec2_instance']")
+        device = _find(ready_configuration(BOTH_LEVELS), ".//*[@type='fence_ec2_instance']")
         pairs = device.iterfind("instance_attributes/nvpair")
         return {pair.attrib["name"]: pair.attrib["value"] for pair in pairs}
 
@@ -90,7 +83,7 @@ class WatchdogFencing:
         for name, value in self.properties.items():
             _set(properties, name, value)
         if self.after_ec2:
-            ready = self.ready_configuration(BOTH_LEVELS)
+            ready = ready_configuration(BOTH_LEVELS)
             _find(cib, ".//resources").append(_find(ready, ".//primitive[@id='watchdog']"))
             levels = ET.SubElement(_find(cib, "configuration"), "fencing-topology")
             for target in self.nodes:

@@ -44,9 +44,9 @@ def prepare_node(site: Site, services: list[Service]) -> None:
 
 
 def _renew(site: Site, services: list[Service]) -> None:
-    """As the manual says, a check follows. Until then the nodes report what the scripts have mended."""
+    """As the manual says, a check follows. Until then the nodes report what `apply` has mended."""
     for service in services:
-        site.run_scripts(service)
+        site.apply(service)
     site.operator.attempt(FIRST_NODES[0], "ocf-aws", "check")
 
 
@@ -78,10 +78,7 @@ def remove_node(site: Site, services: list[Service]) -> None:
 def remove_service(site: Site, service: Service) -> None:
     """docs/operate/changing.md."""
     operator = site.operator
-    operator.write_files(service.name)
-    operator.run(FIRST_NODES[0], "sh", f"{service.name}/cluster.sh", "--remove")
-    for node in operator.nodes:
-        operator.run(node, "sh", f"{service.name}/node.sh", "--remove")
+    operator.remove(service.name)
     # The script asks about the instance of a removed node for as long as that exists.
     topology = site.lab.topology
     former = (

@@ -108,9 +108,7 @@ class Service:
     def protect(self, operator: Operator) -> None:
         for node in operator.nodes:
             self.install_on(operator.lab, node)
-        operator.protect(
-            self.name, "xml", *self.options, f"--ip={self.address}", f"--clients={CLIENTS}"
-        )
+        operator.protect(self.name, *self.options, f"--ip={self.address}", f"--clients={CLIENTS}")
 
 
 OWN = Service(

@@ -113,16 +113,16 @@ class Site:
         for node in nodes:
             self.script(node, service.install, service.variables)
 
-    def run_scripts(self, service: Service, *options: str) -> None:
-        """Run `ocf-aws setup` and the three scripts that it writes."""
+    def apply(self, service: Service, *options: str) -> None:
+        """Run `ocf-aws setup`, aws.sh and `ocf-aws apply`."""
         self.operator.write_files(service.name, *options)
         self.operator.run_aws(service.name)
-        self.operator.run_on_nodes(service.name, "xml")
+        self.operator.apply(service.name)
 
     def protect(self, service: Service) -> None:
         self.install(service, *self.operator.nodes)
         reach = f"--ip={service.address}", f"--clients={closed_network.CLIENTS}"
-        self.run_scripts(service, *service.options, *reach)
+        self.apply(service, *service.options, *reach)
 
     def create_table(self) -> None:
         self.script(self.require_active(POSTGRESQL), _SCHEMA, {})

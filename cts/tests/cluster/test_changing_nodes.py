@@ -37,7 +37,7 @@ def test_added_node_can_take_over_and_be_removed(tmp_path):
         cluster.protect(NGINX)
         add_node(cluster, [NGINX])
         cluster.operator.members += ("n3",)
-        cluster.run_scripts(NGINX)
+        cluster.apply(NGINX)
         cluster.operator.run("n1", "pcs", "node", "standby", "n2", "n1", "--wait")
         assert cluster.require_active(NGINX) == "n3"
 

@@ -10,7 +10,6 @@ from chaos.postgresql import play
 from chaos.postgresql_cluster import Product, draw_names
 from chaos.postgresql_story import Kind, Step
 from harness.lab_names import lab_name
-from harness.multi_region import SCENARIOS
 from harness.replicated_postgresql import Writer, sql, wait_healthy, writing
 from harness.volumes import needs_volumes
 from lab.handle import Lab
@@ -20,7 +19,7 @@ pytestmark = [pytest.mark.long, needs_volumes]
 
 @pytest.fixture(scope="module")
 def written(agents: Path) -> Iterator[tuple[Lab, Writer]]:
-    product = Product(SCENARIOS, agents)
+    product = Product.of(agents)
     with postgresql_cluster.running(lab_name("pgstory"), 2, product, **draw_names(1, 2)) as lab:
         postgresql_cluster.set_up(lab, product)
         with writing(lab, lab.files.dir / "writer.jsonl") as writer:

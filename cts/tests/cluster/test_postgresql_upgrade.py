@@ -291,9 +291,7 @@ def protected_node(*sites: Site) -> str | None:
 
 def test_regions_are_converted_one_after_the_other(agents: Path, tmp_path: Path) -> None:
     released = release.build(release.FIFTH) / "build"
-    with remote_database.running(
-        lab_name("drup"), False, ["xml"] * 2, agents, tmp_path, released
-    ) as system:
+    with remote_database.running(lab_name("drup"), False, agents, tmp_path, released) as system:
         lab, home, far = system.lab, system.tokyo, system.osaka
         operator, began = Verbs(lab), time.monotonic()
 

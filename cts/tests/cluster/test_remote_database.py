@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """System 8: two nodes of PostgreSQL in each of two regions. Each test leaves all four replicating."""
 
-import random
 import re
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -15,7 +14,7 @@ from harness.lab_names import lab_name
 from harness.manual import commands
 from harness.remote_database import HOST, WAIT_S, complete_until
 from harness.replicated_postgresql import SCRIPT, sql, stalled, until_it_boots
-from harness.setup import HOME, Operator
+from harness.setup import Operator
 from harness.workstation import connected
 from lab.state import until
 
@@ -27,10 +26,9 @@ pytestmark = pytest.mark.long
     params=[pytest.param(way, marks=pytest.mark.own_lab(way)) for way in ("vpn", "tgw")],
 )
 def system(request, agents, tmp_path_factory):
-    name, forms = lab_name(f"dr{request.param}"), random.sample(["pcs", "crm", "xml"], 2)
+    name = lab_name(f"dr{request.param}")
     over_vpn, directory = request.param == "vpn", tmp_path_factory.mktemp("written")
-    print(forms)
-    with remote_database.running(name, over_vpn, forms, agents, directory) as running:
+    with remote_database.running(name, over_vpn, agents, directory) as running:
         yield running
 
 
@@ -172,7 +170,7 @@ def test_nodes_with_empty_volumes_join_and_one_becomes_active(scene, system):
         lab.exec(node, "sh", "-c", "rm -r /srv/postgresql* /etc/ocf-aws/*")
         lab.start_cluster(node)
         until(lambda n=node, s=site: n in lab.online(s.cluster), WAIT_S, f"{node} to join", 2)
-        lab.exec(node, "sh", f"{HOME}/{system.name}/node.sh")
+        Operator(lab, desk=system.clients[site.region], cluster=site.cluster).apply(system.name)
         status.ask(lab, node, "check")
     scene.wait_well()
     (move,) = re.findall("to move: (.*)", lab.exec(active, "ocf-aws", "status", "-v").stdout)

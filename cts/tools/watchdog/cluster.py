@@ -16,7 +16,7 @@ from lab import cluster, node, quorum
 from lab.handle import Lab
 from lab.process import Process
 from lab.state import LabError, until
-from lab.watchdog_fencing import COROSYNC_CONF, NODE_SCRIPT, WatchdogFencing
+from lab.watchdog_fencing import COROSYNC_CONF, NODE_SCRIPT, WatchdogFencing, ready_configuration
 
 from tools.watchdog.processes import ProcessWatch
 from tools.watchdog.setups import CLOSED, Layout
@@ -44,7 +44,7 @@ class Cluster:
         self.layout = layout
         self.nodes = list(lab.topology.nodes)
         self.service = ProcessWatch(lab, SERVICE_TITLE)
-        self._fencing = WatchdogFencing(self.nodes, token_ms, layout.by_ec2, lab.topology.agents)
+        self._fencing = WatchdogFencing(self.nodes, token_ms, layout.by_ec2)
         self.values = self._fencing.values
         # Each run is judged from the end of the previous one, so that no event is left out.
         self.judged_until = time.monotonic()
@@ -130,9 +130,9 @@ class Cluster:
         return text
 
     def _configuration(self) -> str:
-        """Return the shipped configuration of Pacemaker, changed as its comments say."""
+        """Return the recorded configuration of Pacemaker, changed as its comments say."""
         file = "watchdog-ec2.xml" if self.layout.by_ec2 else "watchdog.xml"
-        cib = self._fencing.ready_configuration(file)
+        cib = ready_configuration(file)
         (root,) = cib.findall("configuration")
         for name, value in self._fencing.properties.items():
             (option,) = root.findall(f".//nvpair[@name='{name}']")

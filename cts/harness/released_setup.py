@@ -1,0 +1,23 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""The operator of 0.3.0 and 0.4.0, whose `ocf-aws setup` writes scripts instead of a definition."""
+
+import subprocess
+
+from harness.setup import Operator
+
+
+class ReleasedOperator(Operator):
+    """For nodes that have the programs of such a release."""
+
+    def write_files(self, name: str, *options: str) -> None:
+        """Run `setup` on the first node, and copy its directory to the others. The desk gets aws.sh."""
+        first, *others = self.nodes
+        self.run(first, "ocf-aws", "setup", "--name", name, *options)
+        self.copy_files(name, *others, source=first)
+        self.copy_files(f"{name}/aws.sh", self.desk, source=first)
+
+    def try_apply(self, name: str, *options: str) -> subprocess.CompletedProcess:
+        """Run node.sh on each node, and then cluster.sh, which may fail."""
+        for node in self.nodes:
+            self.run(node, "sh", f"{name}/node.sh")
+        return self.attempt(self.nodes[0], "sh", f"{name}/cluster.sh", *options, "xml")
