@@ -60,17 +60,6 @@ def load(lab: Lab, scenario: str, node: str = "n1") -> None:
     lab.exec(node, "crm_resource", "--wait")
 
 
-def make_by_pcs(lab: Lab, script: str, node: str = "n1") -> None:
-    """Configure a node's cluster with a pcs script, after removing the lab's own configuration."""
-    for section in ("constraints", "resources", "rsc_defaults"):
-        replace = ["--replace", "--scope", section, "--xml-text", f"<{section}/>"]
-        lab.exec(node, "cibadmin", *replace)
-    # Changes by the cluster itself would conflict with the script's changes.
-    lab.exec(node, "crm_resource", "--wait")
-    # With -x, the error output names the command that failed.
-    lab.exec(node, "sh", "-x", str(SCENARIOS / f"{script}.sh"), timeout_s=SCRIPT_S)
-
-
 def of_file(scenario: str, own_values: dict[str, str] | None = None) -> Any:
     """Return the normalized contents of a ready configuration, with other values for some names."""
     (configuration,) = ET.parse(SCENARIOS / f"{scenario}.xml").getroot().iterfind("configuration")

@@ -1,19 +1,18 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Finds the ready configurations of the build, and validates them as the manual says."""
+"""Finds the recorded configurations, and validates them as the manual says."""
 
 import xml.etree.ElementTree as ET
 from collections.abc import Callable
 from pathlib import Path
 
 from lab.handle import Lab
-
-from harness.multi_region import SCENARIOS
+from lab.state import TEMPLATES
 
 
 def files(pattern: str = "*.xml") -> list[Path]:
     """Return the ready files that match a pattern. There is at least one."""
-    found = sorted(SCENARIOS.glob(pattern))
-    assert found, f"there is no {SCENARIOS / pattern}; run 'make' first"
+    found = sorted(TEMPLATES.glob(pattern))
+    assert found, f"there is no {TEMPLATES / pattern}"
     return found
 
 

@@ -25,12 +25,11 @@ from typing import Any, TextIO
 
 from lab import cluster
 from lab.handle import Lab
-from lab.state import CLEAN_ENV, LabError, until
+from lab.state import CLEAN_ENV, TEMPLATES, LabError, until
 from lab.topology import VIP
 
 from harness import postgresql_version
 from harness.clusters import logged_lab
-from harness.multi_region import SCENARIOS
 
 CLONE, RESOURCE = "db-clone", "db"
 SETTLE_S = 180
@@ -145,7 +144,7 @@ def create_table(lab: Lab, node: str) -> None:
     sql(lab, node, _TABLE)
 
 
-def load(lab: Lab, files: Path = SCENARIOS) -> None:
+def load(lab: Lab, files: Path = TEMPLATES) -> None:
     """Load the ready configuration for the lab's nodes, and wait until all databases replicate."""
     text = postgresql_version.adapted((files / f"{scenario(lab)}.xml").read_text())
     own: dict[str, str] = {}

@@ -1,5 +1,16 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The commands that set up a watchdog from the templates, without `ocf-aws setup`."""
+"""The commands that set up a watchdog from the templates of 0.4.0, without `ocf-aws apply`.
+
+They run in a directory that has FILES.
+"""
+
+from lab.state import EXAMPLES, TEMPLATES
+
+FILES = (
+    EXAMPLES / "watchdog-corosync.conf",
+    TEMPLATES / "watchdog.xml",
+    TEMPLATES / "watchdog-ec2.xml",
+)
 
 WEB_SERVER = """\
 systemctl disable --now nginx
@@ -11,7 +22,6 @@ http { server { listen 80; return 200 $hostname; } }
 EOF
 """
 SETTINGS = """\
-cp /usr/share/ocf-aws/scenarios/watchdog* .
 settings="token=3000 nodes=2 next_level_after=0"
 /usr/libexec/ocf-aws/watchdog values $settings
 eval "$(/usr/libexec/ocf-aws/watchdog values $settings)"
@@ -26,7 +36,6 @@ pcs quorum device add timeout=$device_timeout_ms sync_timeout=$device_timeout_ms
 THREE_NODES = """\
 pcs host auth -u hacluster n1 addr=10.0.2.10 n2 addr=10.0.4.10 n3 addr=10.0.6.10
 pcs cluster setup web n1 n2 n3 totem token=$token --enable
-sed -i "/no-quorum-policy/s/stop/$no_quorum_policy/" watchdog*.xml watchdog-crmsh.conf
 """
 COROSYNC_WITHOUT_PCS = """\
 systemctl stop corosync
@@ -36,14 +45,11 @@ INSTALL = "/usr/libexec/ocf-aws/watchdog install $settings\n"
 START_WITH_PCS = "pcs cluster start --all --request-timeout=$((start_delay + 60))\n"
 START_WITHOUT_PCS = "systemctl start corosync corosync-qdevice pacemaker\n"
 VALIDATE = "OCF_CHECK_LEVEL=10 crm_resource -r probe --validate\n"
-# These have one command each for pcs, crmsh and XML.
-SERVICE = (
-    "./watchdog.sh $settings\n",
-    "crm configure load update watchdog-crmsh.conf\n",
-    "cibadmin -M -c -o configuration -x watchdog.xml\n",
-)
-EC2_FIRST = (
-    "./watchdog-ec2.sh $settings\n",
-    "crm configure load update watchdog-ec2-crmsh.conf\n",
-    "cibadmin -M -c -o configuration -x watchdog-ec2.xml\n",
-)
+_LOAD = """\
+sed -e "/no-quorum-policy/s/value=.[a-z]*./value='$no_quorum_policy'/" \\
+    -e "/stonith-watchdog-timeout/s/value=.[0-9]*./value='$stonith_watchdog_timeout'/" \\
+    -e "/stonith-timeout/s/value=.[0-9]*./value='$stonith_timeout'/" {} |
+    cibadmin --modify --allow-create --scope configuration --xml-pipe
+"""
+WATCHDOG_ALONE = _LOAD.format("watchdog.xml")
+EC2_FIRST = _LOAD.format("watchdog-ec2.xml")

@@ -43,7 +43,7 @@ def scenario(nodes: int, has_patroni: bool) -> dict[str, Any]:
 
 
 class Ours:
-    """The cluster that `ocf-aws setup` creates."""
+    """The cluster that `ocf-aws apply` creates."""
 
     host = VIP
     # A fault may come at any moment of this period. Corosync's heartbeat has no long one.
@@ -61,7 +61,7 @@ class Ours:
         operator = setup.Operator(self.lab)
         operator.write_files("db", "--service=postgresql", "--data=replication", f"--ip={VIP}")
         operator.run_aws("db")
-        operator.run_on_nodes("db", "xml")
+        operator.apply("db")
 
     def healthy_active(self) -> str | None:
         if (active := healthy_active_node(self.lab)) is None:

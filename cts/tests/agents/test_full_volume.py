@@ -37,7 +37,7 @@ def node(agents):
 
 @pytest.fixture
 def check(node):
-    """Return a function that runs an action of the agent that `ocf-aws setup` has chosen."""
+    """Return a function that runs an action of the agent of the recorded configurations."""
     (provider,) = {
         primitive.get("provider")
         for file in ready_configurations.files("postgresql-*.xml")

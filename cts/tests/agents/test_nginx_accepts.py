@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The monitor that `ocf-aws setup` gives nginx, on a node without a cluster."""
+"""The monitor that `ocf-aws apply` gives nginx, on a node without a cluster."""
 
 import subprocess
 import xml.etree.ElementTree as ET
@@ -8,6 +8,7 @@ import pytest
 from harness.agent_runner import BUILD
 from harness.lab_names import lab_name
 from harness.ocf import NOT_RUNNING, OK
+from harness.setup import DIFFERS
 from lab.handle import Lab
 
 SETUP = """setup --name web --service nginx --nginx-config /srv/nginx.conf --ip 10.1.0.10
@@ -50,7 +51,9 @@ def variables(tmp_path_factory):
     """The environment of the monitor, with a shorter timeout."""
     output = tmp_path_factory.mktemp("setup") / "web"
     subprocess.run([BUILD / "bin/ocf-aws", *SETUP.split(), "--output", output], check=True)
-    service = ET.parse(output / "cluster.xml").find(".//primitive[@type='nginx']")
+    plan = [BUILD / "bin/ocf-aws", "plan", output / "web.yaml", "--output", output]
+    assert subprocess.run(plan, check=False).returncode == DIFFERS
+    service = ET.parse(output / "cib.xml").find(".//primitive[@type='nginx']")
     pairs = service.findall("instance_attributes/nvpair") + service.findall(".//op//nvpair")
     found = [f"OCF_RESKEY_{pair.get('name')}={pair.get('value')}" for pair in pairs]
     return [*found, "OCF_ROOT=/usr/lib/ocf", "OCF_RESKEY_CRM_meta_timeout=8000"]

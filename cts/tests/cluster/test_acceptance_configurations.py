@@ -19,11 +19,10 @@ from harness import (
 from harness.clusters import BY_ELASTIC_IP, BY_SECONDARY_IP, logged_lab
 from harness.ec2 import Ec2
 from harness.lab_names import lab_name
-from harness.multi_region import SCENARIOS
 from harness.stand_ins import ANY_CLONE, PROMOTABLE, Agent
 from harness.workstation import connected, wait_restored
 from lab.handle import SERVICE, Lab
-from lab.state import until
+from lab.state import EXAMPLES, TEMPLATES, until
 from lab.topology import PUBLIC_IP, SECONDARY
 from tools.watchdog.cluster import Cluster as WatchdogCluster
 from tools.watchdog.setups import SETUPS
@@ -149,7 +148,7 @@ def confirm_failover(name, agents):
         services.nginx(lab)
         for machine in ("arbiter", *lab.topology.nodes):
             directory = lab.files.node(machine) / "etc-booth"
-            shutil.copyfile(SCENARIOS / "confirm-failover-booth.conf", directory / "booth.conf")
+            shutil.copyfile(EXAMPLES / "confirm-failover-booth.conf", directory / "booth.conf")
             (directory / "booth.key").write_text("of-the-lab-only")
             (directory / "booth.key").chmod(0o600)
             shutil.chown(directory / "booth.key", "hacluster", "haclient")
@@ -215,7 +214,7 @@ ON_MACHINES = ("drbd-postgresql", "nfs")
 
 
 def test_no_ready_configuration_is_left_out():
-    names = {path.stem for path in SCENARIOS.glob("*.xml")}
+    names = {path.stem for path in TEMPLATES.glob("*.xml")}
     assert {name.removesuffix("-tokyo").removesuffix("-osaka") for name in names} <= {
         *CONFIGURATIONS,
         *ON_MACHINES,

@@ -55,7 +55,7 @@ def test_database_gets_another_instance_type_but_no_third_node(tmp_path):
         status.wait_for(cluster.lab, "n1", None)
         add_node(cluster, [])
         found = status.wait_for(cluster.lab, "n1", "database-third-node")
-        refused = cluster.operator.attempt("n1", "ocf-aws", "setup", "--name", POSTGRESQL.name)
+        refused = cluster.operator.try_apply(POSTGRESQL.name)
         assert "cannot take in the node n3" in refused.stdout
         assert cluster.lab.cluster().find(".//node[@name='n3']/resource_history[@id='db']") is None
         manual.run(cluster.lab, "n1", found.finding("database-third-node")["command"])

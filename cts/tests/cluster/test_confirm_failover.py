@@ -17,11 +17,11 @@ from harness import multi_region, pcsd, ready_configurations
 from harness.clusters import started_on
 from harness.lab_names import lab_name
 from harness.manual import commands, run, run_by_prompt
-from harness.multi_region import ADDRESS, SCENARIOS, STALE_S, URL, AllClientsWatch
+from harness.multi_region import ADDRESS, STALE_S, URL, AllClientsWatch
 from harness.service_watch import SETTLE_S
 from lab.cluster import wait_formed
 from lab.handle import Lab
-from lab.state import until
+from lab.state import EXAMPLES, until
 from lab.topology import OSAKA, OWN_ADDRESSES, REGION
 
 pytestmark = pytest.mark.long
@@ -170,21 +170,11 @@ def regions(loaded: Lab, tmp_path: Path) -> Iterator[Regions]:
 
 
 def test_all_machines_have_the_ready_file_and_one_key(lab: Lab) -> None:
-    ready = meaning((SCENARIOS / f"{SCENARIO}-booth.conf").read_text())
+    ready = meaning((EXAMPLES / f"{SCENARIO}-booth.conf").read_text())
     machines = (ARBITER, *lab.topology.nodes)
     for name in machines:
         assert meaning(lab.exec(name, "cat", str(CONFIGURATION)).stdout) == ready, name
     assert len({lab.exec(name, "sha256sum", str(KEY)).stdout for name in machines}) == 1
-
-
-@pytest.mark.parametrize("cluster", CLUSTERS)
-def test_pcs_commands_create_the_ready_configuration(lab: Lab, cluster: str) -> None:
-    """The script and the files have the same result."""
-    node = CLUSTERS[cluster]
-    multi_region.make_by_pcs(lab, f"{SCENARIO}-{cluster}", node=node)
-    assert multi_region.of_cluster(lab, node) == multi_region.of_file(f"{SCENARIO}-{cluster}")
-    lab.exec(node, "crm_resource", "--wait")
-    lab.exec(node, "pcs", "resource", "restart", "booth")
 
 
 @pytest.mark.parametrize("cluster", CLUSTERS)

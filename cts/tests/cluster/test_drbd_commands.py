@@ -7,50 +7,68 @@ The tests follow each other on one cluster.
 import xml.etree.ElementTree as ET
 
 import pytest
-from harness import setup, status, verbs
+from harness import drbd_handler, setup, status, verbs
 from harness.lab_names import lab_name
 from harness.machines import SETTLE_S, run
 from harness.manual import commands
+from harness.remote_database import HOST
 from harness.replicated_disk import no_replication
-from harness.setup import HOME, Drawn, Operator, formed
+from harness.replicated_postgresql import install_text
+from harness.setup import Drawn, Operator, formed
 from lab.state import until
-from lab.topology import REGION, SCENARIOS
+from lab.topology import SCENARIOS
 
 pytestmark = [pytest.mark.long, pytest.mark.machines]
 
 DRAWN = Drawn("db", "192.168.7.7", ["n1", "n2"], [11, 12])
-OPTIONS = f"""--service=nginx --dns-name=db.corp.example --disk=n1=/dev/nvme1n1,n2=/dev/nvme1n1
-    --regions=n1={REGION},n2=ap-northeast-3 --instances=n1=i-0a1b,n2=i-0c2d --clients=10.0.0.0/8""".split()
-RESOURCES = ("db", "db-drbd-clone", "db-drbd", "db-filesystem", "fence-tokyo")
+RESOURCES = ("db", "db-drbd-clone", "db-drbd", "db-filesystem")
 
 
 def only_the_disk(text):
-    cib = ET.fromstring(text)
-    for parent in cib.iter():
+    """Return the configuration without the other resources, and with stopped fence devices."""
+    configuration = ET.fromstring(text)
+    # Pacemaker starts nothing without a fence device.
+    devices = configuration.findall(".//primitive[@class='stonith']")
+    kept = {*RESOURCES, *(device.get("id") for device in devices)}
+    for parent in configuration.iter():
         for child in list(parent):
             is_resource = child.tag in ("primitive", "clone")
-            if child.get("id" if is_resource else "rsc", "db") not in RESOURCES:
+            keys = ("id",) if is_resource else ("rsc", "with-rsc", "first", "then")
+            if {child.get(key, "db") for key in keys} - kept:
                 parent.remove(child)
-    # Pacemaker starts nothing without a fence device.
-    (device,) = cib.iterfind(".//primitive[@class='stonith']/meta_attributes")
-    ET.SubElement(device, "nvpair", id="no-fencing", name="target-role", value="Stopped")
-    for op in cib.iter("op"):
+    for device in devices:
+        name = f"{device.get('id')}-off"
+        meta = ET.SubElement(device, "meta_attributes", id=name)
+        ET.SubElement(meta, "nvpair", id=f"{name}-role", name="target-role", value="Stopped")
+    for op in configuration.iter("op"):
         op.set("timeout", f"{SETTLE_S}s")
-        op.set("interval", f"{4 * int(op.get('interval').removesuffix('s'))}s")
-    return ET.tostring(cib, encoding="unicode")
+    return ET.tostring(configuration, encoding="unicode")
+
+
+def synchronous(lab):
+    """Return DRBD's file for the same disk with protocol C and fencing."""
+    text = drbd_handler.configuration("8.4").replace("resource nfs", "resource db")
+    for name, recorded in (("n1", "10.0.2.10"), ("n2", "10.0.4.10")):
+        own = lab.topology.member(name).enis[0].ip
+        text = text.replace(f"{name} {{ address {recorded}", f"{name} {{ address {own}")
+    return text.replace("by-partlabel/drbd", "by-partlabel/db-drbd")
 
 
 @pytest.fixture(scope="module")
 def disk():
-    with formed(lab_name("disk"), SCENARIOS["three-zones"](2), DRAWN, machines=True) as lab:
-        Operator(lab).write_files("db", *OPTIONS)
-        run(lab, f"cp {HOME}/db/drbd-8.4.conf {HOME}/synchronous.conf")
-        Operator(lab).write_files("db", *OPTIONS, "--asynchronous")
-        file = f"{HOME}/db/cluster.xml"
-        text = only_the_disk(lab.exec("n1", "cat", file).stdout)
-        lab.exec("n1", "sh", "-c", 'printf %s "$1" >"$0"', file, text)
-        run(lab, f"sh {HOME}/db/node.sh")
-        run(lab, f"sh {HOME}/db/cluster.sh xml", "n1")
+    with formed(lab_name("disk"), SCENARIOS["peered-regions"](2), DRAWN, machines=True) as lab:
+        operator, nodes = Operator(lab, desk="tokyo"), lab.topology.nodes.values()
+        options = f"""--service nginx --dns-name {HOST} --clients 10.0.0.0/8 --asynchronous
+            --regions {",".join(f"{one.name}={one.region}" for one in nodes)}
+            --instances {",".join(f"{one.name}={one.instance}" for one in nodes)}
+            --disk n1=/dev/nvme1n1,n2=/dev/nvme1n1"""
+        operator.write_files("db", *options.split())
+        operator.run_aws("db")
+        operator.apply("db")
+        scope = ["--scope", "configuration"]
+        text = only_the_disk(lab.exec("n1", "cibadmin", "--query", *scope).stdout)
+        lab.exec("n1", "cibadmin", "--replace", *scope, "--xml-text", text)
+        run(lab, "crm_resource --wait", "n1")
         run(lab, "drbdsetup show db | grep -q cram-hmac-alg; sync")
         yield lab
 
@@ -137,7 +155,9 @@ def test_one_command_chooses_among_two_restored_synchronous_disks(disk):
     run(disk, "crm_attribute --name maintenance-mode --update true", "n1")
     for path in ("@id='db-only-confirmed' or @id='db-keeps-writes'", "@name='db-mirror'"):
         disk.exec("n1", "cibadmin", "--delete-all", "--force", "--xpath", f"//*[{path}]")
-    run(disk, f"cp {HOME}/synchronous.conf /etc/drbd.d/db.res; sync")
+    for node in DRAWN.node_names:
+        install_text(disk, node, "/etc/drbd.d/db.res", "600", synchronous(disk))
+    run(disk, "sync")
     for node in DRAWN.node_names:
         disk.kill(node)
     for node in DRAWN.node_names:

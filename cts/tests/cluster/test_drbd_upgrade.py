@@ -12,6 +12,7 @@ from harness import release, setup, status, upgrading
 from harness.lab_names import lab_name
 from harness.machines import SETTLE_S, run
 from harness.manual import commands
+from harness.released_setup import ReleasedOperator
 from harness.setup import Drawn, Operator, formed
 from harness.verbs import agreed
 from lab.machines import set_up
@@ -32,11 +33,11 @@ def operator():
     old, scenario = release.package(release.FOURTH), SCENARIOS["three-zones"](2)
     with formed(lab_name("olddisk"), scenario, DRAWN, machines=True, package=old) as lab:
         lab.control.settings(checks_instances=False)  # the policy of that release names none
-        operator = Operator(lab)
-        operator.write_files("db", *OPTIONS)
-        operator.run_aws("db")
-        operator.run_on_nodes("db", "xml")
-        yield operator
+        former = ReleasedOperator(lab)
+        former.write_files("db", *OPTIONS)
+        former.run_aws("db")
+        former.apply("db")
+        yield Operator(lab)
 
 
 @pytest.fixture(scope="module")
@@ -88,9 +89,9 @@ def test_upgrade_does_not_stop_the_service(operator, lost_rows):
         assert notes(lab) == set()
         assert lost_rows() == 0
     upgrading.assert_disk_is_current(lab, "db-")
-    # The files that `setup` writes today fit the converted disk.
+    # The nodes find nothing to refuse in the file that `setup` writes for the converted disk.
     operator.write_files("db", *OPTIONS, "--clients=10.0.0.0/16")
-    run(lab, f"sh {setup.HOME}/db/node.sh")
+    assert operator.plan("db").returncode in (setup.SAME, setup.DIFFERS)
 
 
 def test_active_node_is_lost_and_comes_back_from_a_snapshot(operator, lost_rows):

@@ -9,11 +9,10 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from harness import multi_region, ready_configurations, web_group
+from harness import ready_configurations, web_group
 from harness.clusters import degraded
 from harness.lab_names import lab_name
 from harness.manual import commands, run
-from harness.multi_region import SCENARIOS, SCRIPT_S
 from harness.service_watch import PATIENT_S, SETTLE_S, Watch
 from harness.web_group import ADDRESS
 from lab.handle import Lab
@@ -25,18 +24,6 @@ LAB_NAME, SCENARIO = lab_name("fence_aws"), "fence-aws"
 # In this scenario the instances have the ids that the configuration names.
 LAB_OPTIONS = {"scenario": "three-zones", "fence_agent": "fence_aws"}
 SECRET = "not-for-the-report"
-
-
-def test_pcs_and_crm_make_the_same_configuration(unconfigured: Lab) -> None:
-    lab, wanted = unconfigured, multi_region.of_file(SCENARIO)
-    multi_region.make_by_pcs(lab, SCENARIO)
-    assert multi_region.of_cluster(lab) == wanted
-    for section in ("constraints", "resources", "rsc_defaults"):
-        lab.exec("n1", "cibadmin", "--replace", "--scope", section, "--xml-text", f"<{section}/>")
-    lab.exec("n1", "crm_resource", "--wait")
-    file = str(SCENARIOS / f"{SCENARIO}-crmsh.conf")
-    lab.exec("n1", "crm", "configure", "load", "update", file, timeout_s=SCRIPT_S)
-    assert multi_region.of_cluster(lab) == wanted
 
 
 @pytest.fixture

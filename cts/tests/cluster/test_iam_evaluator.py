@@ -87,7 +87,7 @@ def move_resource(lab, witness, agent, parameters):
             assert run(node, "monitor", interval_ms=10000, depth=depth).code in (OK, DEGRADED)
     for node in ("n2", "n1"):
         assert run(node, "stop").code == OK
-    if agent == "nlb-health-probe":  # `setup` gives no drain, but a user may add one
+    if agent == "nlb-health-probe":  # `apply` gives no drain, but a user may add one
         run("n1", "validate-all", depth=10, drain="1s")
 
 
@@ -126,7 +126,7 @@ def test_policy_fits_the_calls_of_the_agent(accounts, case):
     account.write(options)
     account.operator.run_aws("web")
     policy = json.loads(account.read("web/policy.json"))
-    configured = ET.fromstring(account.read("web/cluster.xml"))
+    configured = ET.fromstring(account.read("web/cib.xml"))
     pairs = configured.iterfind(f".//primitive[@type='{agent}']/instance_attributes/nvpair")
     allow_everything(lab)
     witness = Witness(lab)
@@ -156,7 +156,7 @@ def test_policy_fits_the_calls_of_a_cluster(agents):
         policy = json.loads(lab.exec("client", "cat", f"{HOME}/{drawn.name}/policy.json").stdout)
         allow_everything(lab)
         witness = Witness(lab)
-        operator.run_on_nodes(drawn.name, "xml")
+        operator.apply(drawn.name)
         operator.wait_well()
         active = served_by(lab, "client", url)
         lab.kill(active)

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from harness import multi_region, ready_configurations, replicated_postgresql
+from harness import ready_configurations, replicated_postgresql
 from harness.lab_names import lab_name
 from harness.replicated_postgresql import FAULTS, Writer, three_zones
 from lab.handle import Lab
@@ -17,7 +17,6 @@ from lab.handle import Lab
 pytestmark = pytest.mark.long
 
 LAB_NAME = lab_name("postgresql")
-SCENARIO = "postgresql"
 
 
 @pytest.fixture(scope="module")
@@ -40,15 +39,6 @@ def writer(cluster: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[W
 def test_validation_finds_nothing(cluster: Lab) -> None:
     """The check that the manual ends a set-up with is content on each node."""
     assert ready_configurations.findings(cluster) == []
-
-
-def test_pcs_commands_create_the_ready_configuration(agents: Path) -> None:
-    """The script and the file have the same result. This needs a lab of its own: a database that runs
-    must not lose its configuration.
-    """
-    with three_zones(lab_name("pgscript"), agents=agents) as lab:
-        multi_region.make_by_pcs(lab, SCENARIO)
-        assert multi_region.of_cluster(lab) == multi_region.of_file(SCENARIO)
 
 
 @pytest.mark.parametrize("fault", FAULTS)

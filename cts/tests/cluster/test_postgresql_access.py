@@ -268,14 +268,13 @@ def test_import_copies_no_file_of_root(nodes, change):
 
 
 def fill_disk(node, service):
-    """Run the steps of cluster.sh between the mount and the unmount of the replicated disk."""
+    """Run the steps of `apply` between the mount and the unmount of the replicated disk."""
     node.sh(f"""mkdir -p /srv/disk
         name=db directory=/srv/disk import={OLD} import_links=outside user=nobody service_user=postgres
         programs=${{PATH%%:*}} clients=10.0.0.0/16 port=5432 sockets=/run/postgresql clients_mark='#'
-        is_configured() {{ true; }}
+        configured=yes changed='' looking=''
         require_port() {{ true; }}
-        is_changing() {{ false; }}
-        {steps("node/plan", "node/disk-facts", "node/import", "cluster/disk", f"cluster/{service}")}
+        {steps("plan", "disk-facts", "import", "data-disk", f"data-{service}")}
         is_disk_mounted() {{ true; }}
         must_copy=yes; fill_disk""")
 

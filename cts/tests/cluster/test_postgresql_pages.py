@@ -13,18 +13,17 @@ from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
-from harness import multi_region, pcsd, ready_configurations, replicated_postgresql
+from harness import pcsd, ready_configurations, replicated_postgresql
 from harness.clusters import logged_lab, wait_all_online
 from harness.ec2 import Ec2
 from harness.lab_names import lab_name
 from harness.manual import administrator, commands, instance, run
-from harness.multi_region import SCENARIOS
 from harness.postgresql_two_nodes import CASES
-from harness.replicated_postgresql import three_zones, wait_healthy, writing
+from harness.replicated_postgresql import wait_healthy, writing
 from lab import topology
 from lab.handle import Lab
 from lab.stack import DEFAULT_CLUSTER
-from lab.state import REPOSITORY
+from lab.state import REPOSITORY, TEMPLATES
 
 pytestmark = [pytest.mark.long, pytest.mark.manual]
 
@@ -33,9 +32,8 @@ FRANKFURT = "eu-central-1"
 PAGE_S = 1200
 TABLES = ("private-a", "private-c", "private-d")
 
-# The set-up from the templates, without `ocf-aws setup`, must keep working.
+# The set-up from the templates, without `ocf-aws apply`, must keep working.
 FILES_OF_THREE = """\
-cp /usr/share/ocf-aws/scenarios/postgresql* .
 install -d /etc/ocf-aws
 cat >/etc/ocf-aws/postgresql.conf <<'EOF'
 nodes="n1=10.0.2.10 n2=10.0.4.10 n3=10.0.6.10"
@@ -51,7 +49,7 @@ n2# /usr/libexec/ocf-aws/postgresql prepare
 n3# /usr/libexec/ocf-aws/postgresql prepare
 n1# /usr/libexec/ocf-aws/postgresql hand-over
 """
-LOAD_THREE = "pcs cluster cib-push postgresql.xml scope=configuration\n"
+LOAD_THREE = f"pcs cluster cib-push {TEMPLATES}/postgresql.xml scope=configuration\n"
 VALIDATE = "OCF_CHECK_LEVEL=10 crm_resource -r vip --validate\n"
 CHECK_THREE = "runuser -u postgres -- psql -h /tmp -c 'SELECT application_name, state FROM pg_stat_replication'\n"
 FILES_OF_TWO = FILES_OF_THREE.replace(" n3=10.0.6.10", "")
@@ -60,8 +58,7 @@ n1# /usr/libexec/ocf-aws/postgresql prepare
 n2# /usr/libexec/ocf-aws/postgresql prepare
 n1# /usr/libexec/ocf-aws/postgresql hand-over
 """
-LOAD_TWO = "pcs cluster cib-push postgresql-two-nodes.xml scope=configuration\n"
-LOAD_TWO_BY_CRM = "crm configure load update postgresql-two-nodes-crmsh.conf\n"
+LOAD_TWO = f"pcs cluster cib-push {TEMPLATES}/postgresql-two-nodes.xml scope=configuration\n"
 
 
 def new_account(nodes):
@@ -146,11 +143,6 @@ def first_cluster(nodes: int, agents: Path) -> Iterator[Lab]:
         yield lab
 
 
-def install_files(lab: Lab, node: str, block: str) -> None:
-    """The package is not installed in the lab."""
-    run(lab, node, block.replace("/usr/share/ocf-aws/scenarios", str(SCENARIOS)))
-
-
 def run_where_the_prompts_say(lab: Lab, block: str) -> None:
     """Run lines such as `n1# COMMAND`. The writer's table is created while the first database runs."""
     for line in block.splitlines():
@@ -175,7 +167,7 @@ def check_commits_survive_the_active_node(lab: Lab, writer: replicated_postgresq
 def test_three_nodes(agents: Path, tmp_path: Path) -> None:
     with first_cluster(3, agents) as lab:
         for node in lab.topology.nodes:
-            install_files(lab, node, FILES_OF_THREE)
+            run(lab, node, FILES_OF_THREE)
         run_where_the_prompts_say(lab, CREATE_THREE)
         run(lab, "n1", LOAD_THREE)
         assert wait_healthy(lab) == "n1"
@@ -189,7 +181,7 @@ def test_three_nodes(agents: Path, tmp_path: Path) -> None:
 def test_two_nodes(agents: Path, tmp_path: Path) -> None:
     with first_cluster(2, agents) as lab:
         for node in lab.topology.nodes:
-            install_files(lab, node, FILES_OF_TWO)
+            run(lab, node, FILES_OF_TWO)
         run_where_the_prompts_say(lab, CREATE_TWO)
         run(lab, "n1", LOAD_TWO)
         assert wait_healthy(lab) == "n1"
@@ -200,14 +192,3 @@ def test_two_nodes(agents: Path, tmp_path: Path) -> None:
             assert writer.observe("planned move", CASES["planned move"].fault).lost == []
             assert "runs on n2" in run(lab, "n1", "ocf-aws switchover db --to n2")
             assert writer.losses("n2") == []
-
-
-def test_pcs_and_crm_create_the_ready_configuration_of_two_nodes(agents: Path) -> None:
-    name = "postgresql-two-nodes"
-    with three_zones(lab_name("pgtools"), nodes=2, agents=agents) as lab:
-        multi_region.make_by_pcs(lab, name)
-        assert multi_region.of_cluster(lab) == multi_region.of_file(name)
-        for section in ("constraints", "resources", "rsc_defaults", "crm_config"):
-            lab.exec("n1", "cibadmin", "--replace", "--scope", section, "-X", f"<{section}/>")
-        run(lab, "n1", f"cd {SCENARIOS}\n{LOAD_TWO_BY_CRM}")
-        assert multi_region.of_cluster(lab) == multi_region.of_file(name)

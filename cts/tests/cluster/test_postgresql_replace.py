@@ -8,11 +8,10 @@ import itertools
 
 import pytest
 from harness.lab_names import lab_name
-from harness.multi_region import SCENARIOS
 from harness.postgresql_alone import CREATE, Node
 from harness.replicated_postgresql import SCRIPT, SETTINGS, SETTLE_S, configure, install_text
 from lab.handle import Lab
-from lab.state import until
+from lab.state import TEMPLATES, until
 
 VOLUME, SPACE = "/srv/volume", "/srv/a b=c"
 DATA = f"{VOLUME}/postgresql"
@@ -54,7 +53,7 @@ def node(source):
     node = Node(source.lab, "n2")
     node.reset()
     configure(node.lab, "n2", data=DATA)
-    text = (SCENARIOS / "postgresql-two-nodes.xml").read_text()
+    text = (TEMPLATES / "postgresql-two-nodes.xml").read_text()
     install_text(node.lab, "n2", SAVED_CIB, "600", text)
     source.sql("UPDATE t SET age = 'old'")
     node.sh(f"""install -d -o postgres {VOLUME} '{SPACE}'; mount -t tmpfs -o size=400M,mode=755 none {VOLUME}

@@ -25,7 +25,7 @@ SCHEMA = "CREATE USER shop PASSWORD 'secret'; CREATE TABLE t (n text); GRANT ALL
 
 
 @contextlib.contextmanager
-def mirrored(label, form, *more):
+def mirrored(label, *more):
     """Yield the operator, and the name of the service. Tokyo is active."""
     drawn, scenario = draw(), close(SCENARIOS["peered-regions"](2))
     with formed(lab_name(label), scenario, drawn, machines=True, round_trip_ms=10) as lab:
@@ -34,7 +34,7 @@ def mirrored(label, form, *more):
             --regions {",".join(f"{one.name}={one.region}" for one in nodes)}
             --instances {",".join(f"{one.name}={one.instance}" for one in nodes)}
             --disk {",".join(f"{one.name}=/dev/nvme1n1" for one in nodes)}"""
-        operator.protect(drawn.name, form, *options.split(), *more)
+        operator.protect(drawn.name, *options.split(), *more)
         run(lab, f'runuser -u postgres -- psql -h /tmp -c "{SCHEMA}"', operator.nodes[0])
         wait_served_by(lab, operator.nodes[0])
         print_commit_times(lab)
@@ -65,7 +65,7 @@ def rows(lab):
 
 
 def test_client_finds_its_last_commit_in_the_other_region():
-    with mirrored("mirrorc", "pcs") as (operator, _name):
+    with mirrored("mirrorc") as (operator, _name):
         lab = operator.lab
         for active, heir in (operator.nodes, reversed(operator.nodes)):
             lost = lab.topology.member(active)
@@ -85,7 +85,7 @@ def test_client_finds_its_last_commit_in_the_other_region():
 
 
 def test_synchronous_mirror_switches_over():
-    with mirrored("mirrors", "xml") as (operator, name):
+    with mirrored("mirrors") as (operator, name):
         lab, osaka = operator.lab, operator.nodes[1]
         ask(lab, "INSERT INTO t VALUES ('before')")
         # The active machine is too slow to run the command and check its database in time.
@@ -95,7 +95,7 @@ def test_synchronous_mirror_switches_over():
 
 
 def test_asynchronous_mirror_fails_over_only_by_command(tmp_path):
-    with mirrored("mirrora", "crm", "--asynchronous") as (operator, name):
+    with mirrored("mirrora", "--asynchronous") as (operator, name):
         lab, (tokyo, osaka) = operator.lab, operator.nodes
 
         def refusal(node, *command):

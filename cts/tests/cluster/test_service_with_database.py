@@ -4,13 +4,12 @@
 import pytest
 from harness import setup, verbs
 from harness.closed_network import CLIENTS
-from harness.manual import commands, run
 from harness.replicated_postgresql import SETTLE_S, sql
 from lab import history
 from lab.handle import SERVICE
 from lab.state import until
 
-pytestmark = [pytest.mark.long, pytest.mark.manual]
+pytestmark = pytest.mark.long
 
 SHOP = "10.1.0.77"
 
@@ -20,7 +19,7 @@ def test_no_start_fails_in_a_full_start_or_after_the_loss_of_the_database(agents
     with verbs.formed("needs_db", drawn, agents=agents) as operator:
         lab, first = operator.lab, operator.nodes[0]
         database = f"--service postgresql --data replication --ip {drawn.ip} --clients {CLIENTS}"
-        operator.protect("db", "xml", *database.split())
+        operator.protect("db", *database.split())
         sql(lab, operator.roles("db")[0], "CREATE ROLE shop LOGIN PASSWORD 'secret'")
         query = f"PGPASSWORD=secret timeout 10 psql -h {drawn.ip} -U shop postgres -c SELECT"
         shop = [
@@ -29,10 +28,7 @@ def test_no_start_fails_in_a_full_start_or_after_the_loss_of_the_database(agents
             "--check-port=8080",
         ]
         shop += ["--service=scripts", f"--ip={SHOP}", f"--clients={CLIENTS}"]
-        assert "add the order" in operator.verb(first, "setup", "--name=shop", *shop)
-        operator.protect("shop", "xml", *shop)
-        (order,) = commands("docs/set-up/service.md", "A service that needs the database")
-        run(lab, first, order)
+        operator.protect("shop", *shop, "--needs=db")
 
         operator.verb(first, "stop", "--all")
         operator.verb(first, "start", "--all")

@@ -34,13 +34,14 @@ def cluster():
             lab.exec(
                 "n1", "cibadmin", "--replace", "--scope", section, "--xml-text", f"<{section}/>"
             )
+        machines.hand_out(lab, *watchdog_by_hand.FILES)
         run(lab, "systemctl stop corosync")
         machines.as_installed(lab, "nginx")
         run(lab, commands("docs/set-up/watchdog.md", "What you need")[0])
         run(lab, watchdog_by_hand.WEB_SERVER)
         run(lab, settings + DEVICE_SETTINGS + start_sbd)
         until(lambda: are_all_online(lab), SETTLE_S, "the cluster to form", 3)
-        run(lab, settings + watchdog_by_hand.SERVICE[0] + "sync", "n1")
+        run(lab, settings + watchdog_by_hand.WATCHDOG_ALONE + "sync", "n1")
         yield lab
 
 

@@ -29,7 +29,7 @@ def operator(agents):
     with setup.formed(lab_name("public_ways"), scenario, setup.draw(), agents=agents) as lab:
         operator = setup.Operator(lab)
         ways = [f"--elastic-ip={PUBLIC_IP}", "--probe-port=3999", f"--target-group={group(lab)}"]
-        operator.protect("web", "xml", *service(5432), *ways)
+        operator.protect("web", *service(5432), *ways)
         yield operator
 
 

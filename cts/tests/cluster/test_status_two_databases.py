@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""`ocf-aws status` while one of the two databases that `ocf-aws setup` has made is away."""
+"""`ocf-aws status` while one of the two databases that `ocf-aws apply` has made is away."""
 
 from pathlib import Path
 
@@ -16,7 +16,7 @@ def test_database_that_commits_alone_is_shown(agents: Path) -> None:
     with verbs.formed("pgalone", drawn, agents=agents) as operator:
         lab = operator.lab
         options = f"--service postgresql --data replication --ip {drawn.ip} --clients {CLIENTS}"
-        operator.protect("db", "xml", *options.split())
+        operator.protect("db", *options.split())
         active, standby = operator.roles("db")
         assert status.ask(lab, active, "check").code == OK
         status.record(lab, active, "postgresql-named")

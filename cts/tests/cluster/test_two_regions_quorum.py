@@ -42,12 +42,6 @@ def watch(loaded: Lab, tmp_path: Path) -> Iterator[AllClientsWatch]:
         yield watch
 
 
-def test_pcs_commands_create_the_ready_configuration(unconfigured: Lab) -> None:
-    """The script and the file have the same result."""
-    multi_region.make_by_pcs(unconfigured, SCENARIO)
-    assert multi_region.of_cluster(unconfigured) == multi_region.of_file(SCENARIO)
-
-
 def test_validation_finds_nothing(loaded: Lab) -> None:
     """The check that the manual ends a set-up with is content on each node."""
     assert ready_configurations.findings(loaded) == []

@@ -12,6 +12,7 @@ from harness import machines, release, replicated_disk, setup, status, upgrading
 from harness.lab_names import lab_name
 from harness.machines import SETTLE_S, run
 from harness.manual import commands
+from harness.released_setup import ReleasedOperator
 from harness.replicated_postgresql import writing
 from harness.setup import Drawn, formed
 from harness.verbs import REFUSED, Verbs, agreed
@@ -125,10 +126,11 @@ def operator():
 @pytest.fixture
 def writers(operator):
     """Sets up an own service, a disk and a replicated database. Yields a writer for each database."""
+    former = ReleasedOperator(operator.lab)
     for name, options in SERVICES.items():
-        operator.write_files(name, *options.split())
-        operator.run_aws(name)
-        operator.run_on_nodes(name, "xml")
+        former.write_files(name, *options.split())
+        former.run_aws(name)
+        former.apply(name)
     # The monitors of three services would leave a machine no time for its checks.
     machines.stretch_cluster(operator.lab, "n2")
     for resource, (_, port) in DATABASES.items():

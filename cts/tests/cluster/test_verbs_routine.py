@@ -67,7 +67,7 @@ def test_postgresql(nodes, agents):
     drawn = setup.draw(nodes, CAPITALS)
     with verbs.formed(f"routine{nodes}", drawn, agents=agents) as operator:
         options = f"--service postgresql --data replication --ip {drawn.ip} --clients {CLIENTS}"
-        operator.protect(drawn.name, "xml", *options.split())
+        operator.protect(drawn.name, *options.split())
         write, read = setup.create_table(operator, f"{drawn.name}-vip", drawn.ip)
         with verbs.writing(operator.lab, write):
             routine(operator, [drawn.name])
@@ -91,9 +91,7 @@ def test_replicated_disk():
         disks = ",".join(f"{node}=/dev/nvme1n1" for node in operator.nodes)
         options = f"""--service scripts --stop true --check-url http://localhost:8100/
             --disk {disks} --ip {drawn.ip} --clients {CLIENTS}"""
-        operator.protect(
-            "db", "xml", "--start=python3 /opt/jobs.py 8100 /srv/db &", *options.split()
-        )
+        operator.protect("db", "--start=python3 /opt/jobs.py 8100 /srv/db &", *options.split())
         curl = f"curl -sf --max-time 5 http://{drawn.ip}:8100"
         with verbs.writing(lab, f"{curl}/$n -X PUT"):
             routine(operator, ["db"], patch)

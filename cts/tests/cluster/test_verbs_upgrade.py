@@ -5,6 +5,7 @@ import pytest
 from harness import release, setup, status, upgrading, verbs
 from harness.audit import switched
 from harness.closed_network import CLIENTS
+from harness.released_setup import ReleasedOperator
 from harness.replicated_postgresql import wait_healthy
 from lab.state import until
 from truth.services import OWN
@@ -40,9 +41,10 @@ def test_each_verb_after_an_upgrade(agents):
         lab = operator.lab
         for node in operator.nodes:
             release.cover(lab, node, released)
-        OWN.protect(operator)
+        former = ReleasedOperator(lab)
+        OWN.protect(former)
         options = f"--service postgresql --data replication --ip {drawn.ip} --clients {CLIENTS}"
-        operator.protect("db", "xml", *options.split())
+        former.protect("db", *options.split())
         write, read = setup.create_table(operator, "db-vip", drawn.ip)
         with verbs.writing(lab, f"curl -sf -m 2 {OWN.url} && {write}"):
             upgrade(operator)

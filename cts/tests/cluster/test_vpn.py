@@ -16,13 +16,12 @@ from harness.agent_runner import Runner
 from harness.clusters import started_on
 from harness.lab_names import lab_name
 from harness.manual import commands, run
-from harness.multi_region import SCENARIOS
 from harness.ocf import DEGRADED, FAILED, OK, WRONG_HERE
 from harness.service_watch import SETTLE_S, Watch, WatchedGroup
 from harness.services import WEB_PORT
 from lab import history
 from lab.handle import SYSTEMCTL, Lab
-from lab.state import until
+from lab.state import EXAMPLES, until
 from lab.topology import CITIES, OSAKA, OWN_ADDRESSES, REGION, ZONE
 
 pytestmark = pytest.mark.long
@@ -165,13 +164,6 @@ def routers(lab: Lab) -> dict[str, str]:
 # --- tests ---------------------------------------------------------------------------------------
 
 
-@pytest.mark.parametrize("city", NODES)
-def test_pcs_commands_create_the_ready_configuration(lab: Lab, city: str) -> None:
-    """The script and the files have the same result."""
-    multi_region.make_by_pcs(lab, f"vpn-{city}", node=NODES[city])
-    assert multi_region.of_cluster(lab, NODES[city]) == multi_region.of_file(f"vpn-{city}")
-
-
 def test_example_of_strongswan_is_what_the_tests_use(lab: Lab) -> None:
     """Only the secret differs."""
 
@@ -180,7 +172,7 @@ def test_example_of_strongswan_is_what_the_tests_use(lab: Lab) -> None:
         return [line for line in lines if line and not line.startswith("secret =")]
 
     used = lab.files.node("tokyo-gw1") / "etc-swanctl" / "swanctl.conf"
-    assert settings((SCENARIOS / "vpn-swanctl.conf").read_text()) == settings(used.read_text())
+    assert settings((EXAMPLES / "vpn-swanctl.conf").read_text()) == settings(used.read_text())
 
 
 def test_ocf_tester_objects_only_to_the_metadata_of_ocf_1_1(lab: Lab) -> None:

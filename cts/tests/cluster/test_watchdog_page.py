@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""A watchdog, set up by hand on new machines: each configuration, each tool, and a long token."""
+"""A watchdog, set up by hand on new machines: each configuration, with and without pcs, and a long token."""
 
 import json
+import shlex
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
@@ -15,7 +16,6 @@ from harness.clusters import logged_lab, wait_all_online
 from harness.ec2 import ROLE
 from harness.lab_names import lab_name
 from harness.manual import commands, run
-from harness.multi_region import SCENARIOS
 from harness.service_watch import SETTLE_S, Watch, WatchedGroup
 from lab import topology
 from lab.handle import Lab
@@ -31,8 +31,6 @@ GROUP = WatchedGroup(
 )
 # With the long token, fencing and the delay of Corosync take a minute each.
 RETURN_S = 240
-# The order of the commands in a step that has one for each tool.
-TOOLS = ("pcs", "crmsh", "xml")
 # The changes to the template for three nodes.
 THREE_NODES = {"no-quorum-policy": "suicide"}
 
@@ -41,14 +39,16 @@ THREE_NODES = {"no-quorum-policy": "suicide"}
 class Choice:
     """The decisions of an operator who sets up a watchdog."""
 
-    tool: str
+    by_pcs: bool = True
     nodes: int = 2
     token: int = 3000
     next_level_after: int = 0
 
     @property
     def name(self) -> str:
-        return f"{self.tool}{self.nodes}_{self.token}_{self.next_level_after}"
+        return (
+            f"{'pcs' if self.by_pcs else 'file'}{self.nodes}_{self.token}_{self.next_level_after}"
+        )
 
     @property
     def members(self) -> list[str]:
@@ -66,10 +66,6 @@ class Operator:
         chosen = (
             f"token={choice.token} nodes={choice.nodes} next_level_after={choice.next_level_after}"
         )
-        # The package is not installed in the lab.
-        block = block.replace("/usr/share/ocf-aws/scenarios", str(SCENARIOS))
-        # Each step runs in a new shell, which must not overwrite the files that a step has changed.
-        block = block.replace("cp ", "cp -n ")
         self._settings = f"{{\n{block.replace(default, chosen)}}} >/dev/null\n"
 
     def on(self, node: str, block: str) -> str:
@@ -90,7 +86,7 @@ class Operator:
             ARBITER, "install", "-d", "-o", "coroqnetd", "-m", "770", "/etc/corosync/qnetd"
         )
         run(self.lab, ARBITER, provide)
-        if self.choice.tool == "crmsh":
+        if not self.choice.by_pcs:
             # `crm cluster init` needs ssh between the nodes, so pcs makes the usual cluster here.
             _destroy, usual, _fence = commands("docs/set-up/cluster.md", "A first cluster on EC2")
             self.on("n1", usual)
@@ -102,17 +98,14 @@ class Operator:
 
     def start(self) -> None:
         self.on_each(watchdog_by_hand.INSTALL)
-        if self.choice.tool == "crmsh":
+        if not self.choice.by_pcs:
             self.on_each(watchdog_by_hand.START_WITHOUT_PCS)
         else:
             self.on("n1", watchdog_by_hand.START_WITH_PCS)
 
     def configure(self) -> None:
-        index = TOOLS.index(self.choice.tool)
-        if not (self.choice.next_level_after and self.choice.tool == "xml"):
-            self.on("n1", watchdog_by_hand.SERVICE[index])
-        if self.choice.next_level_after:
-            self.on("n1", watchdog_by_hand.EC2_FIRST[index])
+        has_ec2 = self.choice.next_level_after > 0
+        self.on("n1", watchdog_by_hand.EC2_FIRST if has_ec2 else watchdog_by_hand.WATCHDOG_ALONE)
 
 
 def machines(choice: Choice) -> dict[str, Any]:
@@ -142,6 +135,8 @@ def followed(choice: Choice, agents: Path, directory: Path) -> Iterator[Watch]:
         for node in choice.members:
             run(lab, node, destroy)
         pcsd.start(lab, *lab.topology.nodes)
+        for node in choice.members:
+            run(lab, node, shlex.join(["cp", *map(str, watchdog_by_hand.FILES), "."]))
         operator = Operator(lab, choice)
         operator.set_up_corosync()
         operator.start()
@@ -164,7 +159,7 @@ def followed(choice: Choice, agents: Path, directory: Path) -> Iterator[Watch]:
 
 
 def check_configuration(operator: Operator) -> None:
-    """Validation has no complaint, and each tool makes the configuration of the XML file."""
+    """Validation has no complaint, and the values of `watchdog` are those of the XML file."""
     choice = operator.choice
     for found in operator.on_each(watchdog_by_hand.VALIDATE):
         assert "ok: settings of the cluster" in found
@@ -198,7 +193,7 @@ def wait_fenced(watch: Watch, node: str, asked: str) -> None:
 def test_node_with_the_service_stays_when_two_nodes_lose_each_other(
     agents: Path, tmp_path: Path
 ) -> None:
-    with followed(Choice("pcs"), agents, tmp_path) as watch:
+    with followed(Choice(), agents, tmp_path) as watch:
         watch.lab.cut("n1", "n2")
         wait_fenced(watch, "n1", asked="n2")
         assert were_reset(watch) == ["n1"]
@@ -210,7 +205,7 @@ def test_node_with_the_service_stays_when_two_nodes_lose_each_other(
 def test_node_that_was_reset_waits_until_it_reaches_the_other_one(
     agents: Path, tmp_path: Path
 ) -> None:
-    with followed(Choice("crmsh"), agents, tmp_path) as watch:
+    with followed(Choice(by_pcs=False), agents, tmp_path) as watch:
         lab = watch.lab
         lab.cut("n1", "n2")
         wait_fenced(watch, "n1", asked="n2")
@@ -230,7 +225,7 @@ def test_node_that_was_reset_waits_until_it_reaches_the_other_one(
 @pytest.mark.manual
 @pytest.mark.parametrize(
     "choice",
-    [Choice("xml", nodes=3), Choice("pcs", nodes=3, next_level_after=10)],
+    [Choice(nodes=3), Choice(nodes=3, next_level_after=10)],
     ids=lambda choice: choice.name,
 )
 def test_fenced_node_comes_back(choice: Choice, agents: Path, tmp_path: Path) -> None:
@@ -248,9 +243,9 @@ def test_fenced_node_comes_back(choice: Choice, agents: Path, tmp_path: Path) ->
 
 
 @pytest.mark.manual
-@pytest.mark.parametrize("tool", ["crmsh", "xml"])
-def test_watchdog_fences_when_ec2_refuses(tool: str, agents: Path, tmp_path: Path) -> None:
-    with followed(Choice(tool, next_level_after=10), agents, tmp_path) as watch:
+@pytest.mark.parametrize("by_pcs", [True, False], ids=["pcs", "file"])
+def test_watchdog_fences_when_ec2_refuses(by_pcs: bool, agents: Path, tmp_path: Path) -> None:
+    with followed(Choice(by_pcs, next_level_after=10), agents, tmp_path) as watch:
         watch.lab.fault("ec2", "denied", action="StopInstances")
         watch.lab.freeze("n2")
         wait_fenced(watch, "n2", asked="n1")
@@ -263,7 +258,7 @@ def test_watchdog_fences_when_ec2_refuses(tool: str, agents: Path, tmp_path: Pat
 @pytest.mark.manual
 def test_killed_node_is_taken_over_with_a_long_token(agents: Path, tmp_path: Path) -> None:
     """The node that is left gets the device's vote, although its heuristics fail."""
-    choice = Choice("pcs", token=15000)
+    choice = Choice(token=15000)
     with followed(choice, agents, tmp_path) as watch:
         watch.lab.kill("n2")
         wait_fenced(watch, "n2", asked="n1")
