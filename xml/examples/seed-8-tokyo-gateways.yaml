@@ -1,0 +1,20 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+# The cluster of the two VPN gateways in Tokyo, for seed-8-tokyo.yaml. The tunnels are configured as in
+# vpn-swanctl.conf. See docs/reference/ipsec-tunnel.md.
+# seed-8-tokyo.yaml 用の、東京の VPN ゲートウェイ 2 台のクラスター。トンネルは vpn-swanctl.conf のように設定する。
+# docs/ja/reference/ipsec-tunnel.md を参照。
+cluster:
+  # The next keys only let `ocf-aws plan` run without the cluster.
+  # 以下のキーは、クラスターなしで `ocf-aws plan` を実行する場合にだけ必要。
+  region: ap-northeast-1
+  nodes: {tokyo-gw1: 10.0.1.10, tokyo-gw2: 10.0.3.10}
+services:
+  gateway:
+    service: vpn
+    vpn-connection: osaka
+    vpn-peers: [52.9.2.1, 52.9.2.2]
+    vpn-networks: [10.2.0.0/16, 10.1.2.0/24]
+    vpn-local-networks: [10.0.0.0/16, 10.1.1.0/24]
+    ping-source: 10.1.1.250
+    ping-target: 10.1.2.250
+    clients: 10.0.0.0/16

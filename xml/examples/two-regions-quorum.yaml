@@ -1,0 +1,25 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+# One cluster with two nodes in each of two regions, and a quorum device in a third. Transit Gateways lead
+# one address to the active node. See docs/set-up/regions.md.
+# 2 リージョンに 2 ノードずつ、第三のリージョンにクォーラムデバイスを置く 1 つのクラスター。
+# Transit Gateway で、共通のアドレスを稼働系ノードに向ける。docs/ja/set-up/regions.md を参照。
+cluster:
+  regions: {n1: ap-northeast-1, n2: ap-northeast-3, n3: ap-northeast-1, n4: ap-northeast-3}
+  instances:
+    n1: i-0a000000000000001
+    n2: i-0a000000000000002
+    n3: i-0a000000000000003
+    n4: i-0a000000000000004
+  # The next keys only let `ocf-aws plan` run without the cluster.
+  # 以下のキーは、クラスターなしで `ocf-aws plan` を実行する場合にだけ必要。
+  region: ap-northeast-1
+  nodes: {n1: 10.0.2.10, n2: 10.2.2.10, n3: 10.0.4.10, n4: 10.2.4.10}
+  quorum-device: true
+services:
+  web:
+    service: nginx
+    transit-gateway-ip: 10.1.0.10
+    transit-gateways:
+      ap-northeast-1: tgw-0a000000000000001
+      ap-northeast-3: tgw-0a000000000000002
+    clients: [10.0.0.0/16, 10.2.0.0/16]
