@@ -23,6 +23,7 @@ PACKAGES = [
     "libqb-dev",
     "libssl-dev",
     "libxml2-dev",
+    "libyaml-dev",
     "pacemaker-dev",
 ]
 # The tests that fail because of qemu-user, as patterns for PROGRAM/TEST. They are counted apart.

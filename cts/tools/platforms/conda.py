@@ -17,7 +17,7 @@ GCC = "14.3.0"
 # conda-forge lacks these libraries, so the host's are used: {name for pkg-config: headers}.
 OF_HOST = {"libqb": "qb", "libmnl": "libmnl"}
 # The host's libqb needs libsystemd, and libxml2's headers need zlib's. The host tests with cmocka 1.
-COMMON = ["libsystemd0", "zlib", "libpq", "cmocka=2.0.1"]
+COMMON = ["libsystemd0", "zlib", "libpq", "yaml=0.2.5", "cmocka=2.0.1"]
 
 
 @dataclass(frozen=True)

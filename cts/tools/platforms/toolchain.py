@@ -16,6 +16,7 @@ LIBRARIES = {
     "libcurl": "libcurl",
     "json-c": "json-c",
     "libxml2": "libxml-2.0",
+    "libyaml": "yaml-0.1",
     "libqb": "libqb",
     "libmnl": "libmnl",
     "cmocka": "cmocka",
