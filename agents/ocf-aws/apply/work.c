@@ -100,6 +100,9 @@ work_write_aws(struct work *w, const char *stage, const char *option)
     const char *directory = output != nullptr ? output : ".";
 
     WORK(w, view_write_aws(&w->s, directory, stage));
+    if (!w->s.is_removal && !system_changes_aws(&w->s, true)) {
+        return STATUS_OK;
+    }
     TELL(
         w->op,
         "To take away at AWS what is no longer needed, have its administrator run: sh %s/aws.sh %s",
