@@ -15,7 +15,7 @@ HEADING_OR_BLOCK = re.compile(r"^#+ ([^\n]+)$|^ *```\n.*?^ *```$", re.DOTALL | r
 NOT_READ = {
     ("docs/set-up/install.md", "Keep the address"): "harness/machines.py runs it",
     ("README.md", "ocf-aws"): "the demo and the tests themselves",
-    ("README.md", "Protect a service"): "test_setup_pages.py runs setup, but not its scripts",
+    ("README.md", "Protect a service"): "test_setup_pages.py plans its file",
     (
         "docs/set-up/cloudformation.md",
         "Create the stack",

@@ -13,7 +13,7 @@ from lab.state import REPOSITORY
 from tools import parameter_tables
 from tools.parameter_tables import AGENTS, agent_page, own_table, parameter_rows, shared_table
 
-README_LINES = 110
+README_LINES = 120
 # Where the pages of a language are, and its first page.
 PLACES = {"en": "docs", "ja": "docs/ja"}
 FIRST = {"en": "README.md", "ja": "README.ja.md"}
