@@ -50,10 +50,7 @@ find_group() (
         ! is_adopted "$id" || unmarked=ours
         its=$(owner_by_mark "$id" rule "$unmarked")
         have rule "$2" "$rule" - "$its"
-        # A rule that is dropped takes its mark with it.
-        if has marks "$id" rule "$us"; then
-            if [ "$its" = ours ]; then have mark rule "$id" - kept; else have mark rule "$id" - ours; fi
-        fi
+        our_marks "$id" rule | as_present >>"$work/present"
         [ "$its" != kept ] || { owner=kept && users=${users:-rules that are not only for $name}; }
     done
     [ "$mode $3 $owner" != 'remove ours kept' ] || note "The security group $1 stays, because of $users."
@@ -67,9 +64,9 @@ find_group() (
 )
 
 find_groups() (
-    named="$security_group $(recall rules)"
+    named="$(values_of security_group) $(recall rules)"
     # The form has one file for the rules of all services.
-    [ "$mode" != terraform ] || named="$named $(rows marks | sed -n "s/^[^ ]* rules:\([^ ]*\) $label:.*/\1/p")"
+    [ -z "$form" ] || named="$named $(rows marks | sed -n "s/^[^ ]* rules:\([^ ]*\) $label:.*/\1/p")"
     rows groups | while read -r id network title tag at; do
         if [ "$tag" = "$label" ]; then
             find_group "$id" "$network/$title" ours
@@ -78,6 +75,13 @@ find_groups() (
         fi
     done
 )
+
+# A rule that is dropped takes its marks with it.
+spare_rule_marks() {
+    rows present rule _ _ _ _ ours | while read -r _ at place rule _; do
+        has wanted rule _ "$place" "$rule" || our_marks "$(pick 1 rules _ "$(group_id "$place")" "$rule")" rule | as_present | sed 's/ours$/kept/' >>"$work/present"
+    done
+}
 
 # Turn [PROTOCOL/]FROM[-TO] or icmp into PROTOCOL,FROM,TO.
 port_range() {
@@ -98,7 +102,7 @@ networks_of() {
 
 # is_covered VPC/NAME RULE: another rule of this service allows as much. Those of other services may go at any time.
 is_covered() {
-    [ -n "$(pick 4 wanted rule _ "$1" | awk -F , -v rule="$2" 'BEGIN { split(rule, own, ",") }
+    [ -n "$(pick 3 wanted_by rule "$1" _ "$name" | awk -F , -v rule="$2" 'BEGIN { split(rule, own, ",") }
         $1 == own[1] && $2 == own[2] && $3 + 0 <= own[3] + 0 && $4 + 0 >= own[4] + 0 { print $5 }' | matching covering 1 "${2##*,}")" ]
 }
 
@@ -114,7 +118,7 @@ want_rules() (
                 if [ -n "${3-}" ] && is_covered "$1" "$rule"; then continue; fi
                 want rule "$1" "$rule"
                 for existing in $(pick 1 rules _ "$id" "$rule"); do
-                    ! needs_mark "$existing" rule rule "$1" "$rule" || want mark rule "$existing"
+                    ! needs_mark "$existing" rule rule "$1" "$rule" || want_mark rule "$existing"
                 done
             done
         done
@@ -127,13 +131,13 @@ open_ports() (
     place=$2/$3
     if [ -n "$security_group" ]; then
         id=$(for id in $security_group; do pick 1 groups "$id" "$2"; done | joined ' ')
-        case $id in '' | *' '*) refuse "--security-group $security_group: name exactly one group of $2" && exit 0 ;; esac
+        case $id in '' | *' '*) refuse "security-group $security_group: name exactly one group of $2" && exit 0 ;; esac
         place=$2/$(pick 3 groups "$id") strangers=$(strangers_in "$id" | joined ' ')
         if [ -n "$strangers" ] && ! has marks _ "rules:$id" "$us" && ! is_adopted "shared:$id"; then
-            refuse "--security-group $id would also open these ports on $strangers; leave the option out, or: --adopt shared:$id"
+            refuse "security-group $id would also open these ports on $strangers; leave the key out, or: --adopt shared:$id"
         fi
         remember "rules:$id"
-        ! needs_mark "$1" "group:$id" attachment "$1" "$place" || want mark "group:$id" "$1"
+        ! needs_mark "$1" "group:$id" attachment "$1" "$place" || want_mark "group:$id" "$1"
     elif has groups _ "$2" "$3" && ! has groups _ "$2" "$3" "$label"; then
         refuse "the security group $3 lacks the tag ocf-aws:cluster=$label; add the tag if it is this cluster's"
     fi
@@ -142,7 +146,7 @@ open_ports() (
         want closure "$place" -
     fi
     want attachment "$1" "$place"
-    ! once rules "$place" "$(digest "$4")" || want_rules "$place" "$4" "${5-}"
+    ! once rules "$name" "$place" "$(digest "$4")" || want_rules "$place" "$4" "${5-}"
 )
 
 # Print the addresses from which the nodes reach $asked_addresses: the first of each family on the first interface.
@@ -190,14 +194,14 @@ count_rules() { awk -F , -v way="$1" -v six="$2" '$1 == way && ($5 ~ /:/) == six
 check_group_quotas() {
     rows additions attachment | while read -r _ at eni _; do
         check_quota L-2AFB9258 5 "$(rows attached "$eni" | count)" "$(rows difference additions attachment _ "$eni" | count)" \
-            "security groups on $eni" "give one of its groups to ocf-aws setup as --security-group"
+            "security groups on $eni" "name one of its groups in the file as security-group"
     done
     rows additions rule | while read -r _ at place _; do
         for way in in out; do
             for six in 0 1; do
                 check_quota L-0EA8095F 60 "$(pick 4 present rule _ "$place" | count_rules $way $six)" \
                     "$(pick 5 difference additions rule _ "$place" | count_rules $way $six)" \
-                    "${way}bound rules in ${place#*/}" "use port ranges and fewer --clients"
+                    "${way}bound rules in ${place#*/}" "use port ranges and fewer clients"
             done
         done
     done
@@ -226,14 +230,25 @@ show_rule() {
         print "rule " group ": " $1 "bound " ($2 == -1 ? "all" : $2) ($3 == -1 ? "" : "/" $3 ($3 == $4 ? "" : "-" $4)), ($1 == "in" ? "from" : "to"), $5 }'
 }
 
+# One call adds the rules that have the same direction and the same services.
 add_rule() {
-    for way in in=ingress out=egress; do
-        permissions=$(echo "$items" | tr ' ' '\n' | awk -F , -v way="${way%=*}" '$1 == way {
-            print "IpProtocol=" $2 ",FromPort=" $3 ",ToPort=" $4 "," ($5 ~ /:/ ? "Ipv6Ranges=[{CidrIpv6=" : "IpRanges=[{CidrIp=") $5 "}]" }')
+    rows wanted_by rule "$place" | ITEMS=" $items " awk -v label="$label" '
+        index(ENVIRON["ITEMS"], " " $3 " ") { if (!($3 in tags)) order[++n] = $3; tags[$3] = tags[$3] ",{Key=" label ":" $4 ":rule,Value=-}" }
+        END {
+            for (i = 1; i <= n; i++) {
+                split(order[i], part, ",")
+                key = (part[1] == "in" ? "ingress " : "egress ") substr(tags[order[i]], 2)
+                if (!(key in permissions)) calls[++m] = key
+                permissions[key] = permissions[key] " IpProtocol=" part[2] ",FromPort=" part[3] ",ToPort=" part[4] "," \
+                    (part[5] ~ /:/ ? "Ipv6Ranges=[{CidrIpv6=" : "IpRanges=[{CidrIp=") part[5] "}]"
+            }
+            for (i = 1; i <= m; i++) print calls[i] permissions[calls[i]]
+        }' >"$work/authorizations"
+    while read -r way tags permissions; do
         # shellcheck disable=SC2086 # a list
-        [ -z "$permissions" ] || change ec2 "authorize-security-group-${way#*=}" --group-id "$(group_id "$place")" \
-            --ip-permissions $permissions --tag-specifications "ResourceType=security-group-rule,Tags=[{Key=$us:rule,Value=-}]"
-    done
+        change ec2 "authorize-security-group-$way" --group-id "$(group_id "$place")" \
+            --ip-permissions $permissions --tag-specifications "ResourceType=security-group-rule,Tags=[$tags]"
+    done <"$work/authorizations"
 }
 
 drop_rule() {

@@ -24,7 +24,7 @@ check_auto_scaling() (
 check_instances() {
     rows nodes | while read -r node at instance _ eni _; do
         ! has hibernating "$instance" True ||
-            object_to "$eni" "$node can hibernate, and would then resume $name beside the new active node; replace $instance by an instance without hibernation"
+            object_to "$eni" "$node can hibernate, and would then resume its services beside the new active node; replace $instance by an instance without hibernation"
         group=$(pick 2 scaled "$instance")
         [ -z "$stops_instances" ] || [ "$group" = None ] || check_auto_scaling "$node" "$eni" "$group"
     done

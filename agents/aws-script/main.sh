@@ -3,28 +3,29 @@
 
 usage() {
     cat <<END
-usage: sh aws.sh [--dry-run] [--revoke | --remove [--with-fencing] | --terraform [--revoke]] [--adopt ID,...]
+usage: sh aws.sh [--dry-run] [--verbose] [--terraform] [--revoke | --remove [--with-fencing]] [--adopt ID,...]
+Prepares AWS for: $services
   --dry-run       show the plan, and change nothing
-  --revoke        also take away what $name no longer needs; run cluster.sh first
-  --remove        remove $name; run cluster.sh --remove first
-  --with-fencing  with the last service, also remove the policy for fencing and the role
+  --verbose       also show the tags and the calls
   --terraform     write the directory terraform, and change nothing
+  --revoke        also take away what is no longer needed; only in the script that ocf-aws apply writes
+  --remove        remove the service; only in the script that ocf-aws remove writes
+  --with-fencing  with the last service, also remove the policy for fencing and the role
   --adopt ID,...  use or remove what is untagged or somebody else's; a refusal or note has the ID
 END
 }
 
 read_options() {
-    mode=add dry_run='' with_fencing='' adopted='' drops='' applying=''
+    mode=add form='' verbose='' dry_run='' with_fencing='' adopted='' drops='' applying=''
     while [ $# -gt 0 ]; do
         case $1 in
         --dry-run) dry_run=yes ;;
         --with-fencing) with_fencing=yes ;;
-        --revoke | --remove | --terraform)
-            case $mode$1 in
-            add*) mode=${1#--} ;;
-            revoke--terraform | terraform--revoke) mode=terraform drops=yes ;;
-            *) fail "--$mode and $1 exclude each other" ;;
-            esac
+        --verbose) verbose=yes ;;
+        --terraform) form=yes ;;
+        --revoke | --remove)
+            among "$mode" "add ${1#--}" || fail "--$mode and $1 exclude each other"
+            mode=${1#--} drops=yes
             ;;
         --adopt=*) adopted=$(words "$adopted ${1#*=}") ;;
         --adopt)
@@ -39,10 +40,48 @@ read_options() {
     done
     for word in kept _; do ! is_adopted $word || fail "--adopt $word: give an ID from a refusal or note"; done
     [ -z "$with_fencing" ] || [ "$mode" = remove ] || fail "--with-fencing needs --remove"
-    ! among "$mode" 'revoke remove' || drops=yes
+    [ -z "$with_fencing" ] || [ -z "$form" ] || fail "--terraform and --with-fencing exclude each other; destroy the form instead"
 }
 
-# This does not depend on the way in, because the service may have had another one before.
+# Nothing is taken away before the cluster has stopped using it.
+check_stage() {
+    case $stage:$mode in
+    planned:add | applied:add | applied:revoke | removed:remove) ;;
+    removed:*) fail "ocf-aws remove has written this script, so it only removes $services; run it with --remove. To prepare AWS, take the aws.sh of ocf-aws plan" ;;
+    *:revoke) fail "--revoke would take away what the cluster still uses; run this without it, then ocf-aws apply, and then the aws.sh that apply writes with --revoke" ;;
+    *) fail "--remove would cut off the clients of $services; run ocf-aws remove SERVICE, and then the aws.sh that it writes with --remove" ;;
+    esac
+}
+
+# Set the variables that are the same for all services.
+describe_cluster() {
+    describe "${services%% *}"
+    for pair in region=region nodes=nodes regions=regions node_role=role permissions_boundary=permissions-boundary; do
+        values=$(values_of "${pair%=*}")
+        value=$(printf '%s\n' "$values" | sed -n 1p)
+        [ "$(words "$values")" = "$(words "$value")" ] || fail "the services differ in ${pair#*=}, which is the same for a whole cluster; correct the file"
+        eval "${pair%=*}=\$value"
+    done
+    calls_aws=$(values_of calls_aws) stops_instances=$(values_of stops_instances)
+    name=$(words "$services" | joined ', ') about='' label=''
+    for each in $services; do mkdir "$work/of.$each"; done
+    : >"$work/granted"
+}
+
+read_for_service() {
+    for at in $(recall region); do read_network; done
+    at=$region
+    read_named_gateways
+    list_destinations
+}
+
+find_for_service() {
+    find_routes
+    find_target_groups
+    find_records
+}
+
+# This does not depend on the way in, because a service may have had another one before.
 find_present() {
     at=$region
     find_nodes
@@ -51,24 +90,21 @@ find_present() {
         read_groups
     done
     at=$region
-    if [ -n "$calls_aws$drops" ] || [ "$mode" = terraform ]; then read_roles; fi
+    [ -z "$calls_aws$drops$form" ] || read_roles
     find_label
-    for at in $(recall region); do read_network; done
-    at=$region
-    read_named_gateways
-    [ "$mode" = add ] || check_former_nodes
+    each_service read_for_service
+    [ -z "$drops$form" ] || check_former_nodes
     find_marks
-    [ -z "$calls_aws$drops" ] || find_roles
+    [ -z "$calls_aws$drops" ] || read_role "$label"
     find_grants
+    [ -z "$calls_aws$drops" ] || find_roles
     find_groups
-    find_routes
+    each_service find_for_service
     find_forwarding
-    find_target_groups
-    find_records
 }
 
-list_wanted() {
-    if [ "$mode" = terraform ] || is_terraformed; then remember node terraform; else remember node; fi
+want_for_service() {
+    if [ -n "$form" ] || is_terraformed; then remember node terraform; else remember node; fi
     remember options "$(options_digest)"
     [ -z "$booth_ip" ] || remember "booth:$booth_ip"
     [ -z "$routed$transit_gateway_ip" ] || want_routes
@@ -78,11 +114,15 @@ list_wanted() {
     [ -z "$dns_name" ] || want_record
     [ -z "$target_group" ] || [ -z "$probe_port" ] || want_target_group
     [ -z "$notify_topic" ] || want_topic
-    [ -z "$stops_instances" ] || want_fencing
     # With this, a start can tell a restored copy of the cluster from the original.
     [ -n "$stops_instances" ] || [ -z "$routed$transit_gateway_ip$elastic_ip$secondary_ip$dns_name" ] || allow ec2:DescribeInstances '*'
     check_instances
     want_groups
+}
+
+list_wanted() {
+    each_service want_for_service
+    [ -z "$stops_instances" ] || want_fencing
     [ -n "$calls_aws" ] || return 0
     want_roles
     own_needs | as_policy >policy.json
@@ -93,6 +133,8 @@ list_wanted() {
         done
     done
 }
+
+refuse_if_terraformed() { ! is_terraformed || refuse "Terraform manages $name; run this with --terraform, and apply the result"; }
 
 show_requests() {
     for owner in $(pick 1 requests); do
@@ -106,23 +148,25 @@ end_if_refused() {
     [ ! -e "$work/failures" ] || exit 1
     has refusals || return 0
     show_requests
-    rows refusals | sed 's/^/aws.sh: /' >&2
+    show_messages refusals 'aws.sh: ' >&2
     fail "nothing was changed"
 }
 
 show_plan() {
     each_step additions plan_step add
+    [ -n "$verbose" ] || ! has additions mark || echo "+ tags that say what belongs to each service"
     if [ -n "$drops" ]; then
         each_step surplus plan_step drop
-    elif has surplus; then
-        echo "No longer needed, and left until you run this with --revoke, after cluster.sh:"
+        [ -n "$verbose" ] || ! has surplus mark || echo "- tags that are no longer needed"
+    elif [ -n "$(each_step surplus list_step ' ')" ]; then
+        echo "No longer needed, and left until you run the aws.sh of ocf-aws apply with --revoke:"
         each_step surplus list_step ' '
     fi
-    if has untagged && [ "$mode" != terraform ]; then
+    if has untagged && [ -z "$form" ]; then
         echo "Left, because no tag says that it belongs to $name:"
         each_step untagged list_step ' '
         if [ "$mode" = remove ]; then again=--remove${with_fencing:+ --with-fencing}; else again=--revoke; fi
-        echo "If nothing else needs it: sh $0 $again --adopt $(words "$adopted $(pick 5 untagged)" | joined ,)"
+        echo "If nothing else needs it$([ "$stage" != planned ] || echo ', after ocf-aws apply'): sh $0 $again --adopt $(words "$adopted $(pick 5 untagged)" | joined ,)"
     fi
     if [ "$mode$with_fencing" = remove ] && has policies; then
         note "Fencing and the role stay. When the cluster itself is gone, add --with-fencing."
@@ -137,30 +181,31 @@ main() {
     trap 'rm -rf "$work"' EXIT
     trap 'fail "interrupted; run this again to finish"' HUP INT TERM
     read_options "$@"
+    check_stage
     command -v aws >/dev/null || fail "the AWS CLI is missing; run this in CloudShell, for example"
     cd "$(dirname "$0")" || exit
 
+    describe_cluster
     find_present
     [ "$mode" = remove ] || list_wanted
-    [ "$mode" != terraform ] || find_form_routes
+    [ -z "$form" ] || each_service find_form_routes
+    spare_rule_marks
     compare
     [ -z "$drops" ] || check_use
-    check_policy_sizes
     check_group_quotas
     check_route_quotas
-    if [ "$mode" != terraform ] && [ -z "$dry_run" ] && is_terraformed; then
-        refuse "Terraform manages $name; run this with --terraform, and apply or destroy the result"
-    fi
+    check_tag_quotas
+    [ -n "$form$dry_run" ] || each_service refuse_if_terraformed
     end_if_refused
 
-    if [ "$mode$dry_run" = terraform ]; then write_terraform; else show_plan; fi
-    [ "$mode" != terraform ] || show_leftovers
+    if [ -n "$form" ] && [ -z "$dry_run" ]; then write_terraform; else show_plan; fi
+    [ -z "$form" ] || show_leftovers
     end_if_refused
     ! has new_shared_routes ||
         note "The other site lacks the permission to move the new routes. Once they exist, run its aws.sh (again), or a failover to it stays incomplete."
-    rows notes | sed 's/^/Note: /'
+    show_messages notes 'Note: '
     show_requests
-    [ "$mode" != terraform ] || return 0
+    [ -z "$form" ] || return 0
     if ! has additions && { [ -z "$drops" ] || ! has surplus; }; then
         echo "Nothing to do in account $account."
     elif [ -n "$dry_run" ]; then

@@ -5,6 +5,7 @@
 #   interfaces  ID INSTANCE INDEX SUBNET SOURCE-CHECK DESCRIPTION REGION
 #   addresses   INTERFACE ADDRESS
 #   attached    INTERFACE GROUP
+#   tag_counts  INTERFACE NUMBER
 # shellcheck disable=SC2030,SC2031 # subshells keep variables local
 
 read_instances() {
@@ -23,7 +24,8 @@ read_interfaces() {
     fetch_with_managed "NetworkInterfaces[].[
         ['interfaces', NetworkInterfaceId, Attachment.InstanceId, Attachment.DeviceIndex, SubnetId, SourceDestCheck, Description, '$at'],
         PrivateIpAddresses[].['addresses', '^', PrivateIpAddress], Ipv6Addresses[].['addresses', '^', Ipv6Address],
-        Groups[].['attached', '^', GroupId]]" ec2 describe-network-interfaces --page-size 1000 --filters "Name=vpc-id,Values=$1"
+        Groups[].['attached', '^', GroupId], ['tag_counts', '^', length(TagSet || '')]]" \
+        ec2 describe-network-interfaces --page-size 1000 --filters "Name=vpc-id,Values=$1"
 }
 
 # candidates ADDRESS KNOWN-INSTANCE: other VPCs may have the same address.
@@ -43,14 +45,14 @@ find_node() (
     case $instance in
     '')
         [ "$mode" = remove ] ||
-            fail "no instance of account $account in $at has $2, the address of $1; use the cluster's account, or run ocf-aws setup again if the node has changed"
+            fail "no instance of account $account in $at has $2, the address of $1; use the cluster's account, or run ocf-aws plan again if the node has changed"
         note "$1 has no instance any more."
         exit 0
         ;;
-    *' '*) fail "several instances have $2, the address of $1: $instance; give --instances to ocf-aws setup" ;;
+    *' '*) fail "several instances have $2, the address of $1: $instance; set instances in the file" ;;
     esac
     [ "${known:-$instance}" = "$instance" ] || is_adopted "$instance" ||
-        refuse "$1 was $known, but $instance has its address $2 now. If that is the node, give --instances to ocf-aws setup, or: --adopt $instance"
+        refuse "$1 was $known, but $instance has its address $2 now. If that is the node, set instances in the file, or: --adopt $instance"
     [ "$known" != "$instance" ] || put proofs "$instance"
     network=$(pick 3 instances "$instance")
     read_interfaces "$network"
@@ -69,7 +71,7 @@ find_terminated_cluster() (
     for role in $(pick 3 profiles | sed -n '/^ocf-aws-/p'); do read_role "$role"; done
     label=$(label_of_fencing)
     if [ -z "$label" ]; then
-        advice="No policy for fencing names the nodes. If they are terminated, give their --instances and --role to ocf-aws setup, or delete the cluster's objects ocf-aws-* by hand."
+        advice="No policy for fencing names the nodes. If they are terminated, delete the cluster's objects ocf-aws-* by hand."
         has proofs || fail "account $account has none of the nodes ${all_instances:-$nodes}; use the credentials of the cluster's account. $advice"
         note "$advice" && exit 0
     fi
@@ -80,10 +82,10 @@ find_terminated_cluster() (
     for at in $(words "$region $regions" | sed 's/.*=//'); do
         read_network
         fetch "SecurityGroups[].['former_homes', '$at', VpcId]" ec2 describe-security-groups --filters "Name=tag:ocf-aws:cluster,Values=$label"
-        for table in $(pick 1 marks _ _ "$label:$name" node "$at"); do put former_homes "$at" "$(first 2 tables "$table")"; done
+        for table in $(for each in $services; do pick 1 marks _ _ "$label:$each" node "$at"; done); do put former_homes "$at" "$(first 2 tables "$table")"; done
         for network in $(pick 2 former_homes "$at"); do read_interfaces "$network"; done
     done
-    [ -z "$dns_name$target_group$security_group" ] ||
+    [ -z "$(values_of dns_name)$(values_of target_group)$(values_of security_group)" ] ||
         note "The tags of the nodes are gone. Look for a record, targets or a health check of $name, and remove them by hand."
 )
 
@@ -100,7 +102,7 @@ find_nodes() {
     has nodes || find_terminated_cluster
     if ! has proofs; then
         [ -z "$all_instances" ] || fail "account $account has none of the nodes $all_instances; use the credentials of the cluster's account"
-        note "Only their addresses identify the nodes. Check the account above, or give --instances to ocf-aws setup."
+        note "Only their addresses identify the nodes. Check the account above, or set instances in the file."
     fi
     echo "Account $account"
     rows nodes | awk '{ print $1 " is " $3 " in " $4 }'
@@ -116,7 +118,8 @@ find_label() {
         label=ocf-aws-$(printf '%s\n' "${cluster_name:-cluster}" | sed 's/[^A-Za-z0-9_]/-/g' | cut -c -24)
         label=$label-$(digest "$(pick 1 homes | sort) $(words "$nodes" | cut -d = -f 2 | sort)")
     fi
-    us=$label:$name
+    all_of_us=$(for each in $services; do echo "$label:$each"; done | joined ' ')
+    us=$all_of_us
 }
 
 # with_owner ID: print an interface or instance with the name by which its owner knows it.
@@ -126,10 +129,10 @@ with_owner() (
     printf '%s\n' "$1${title:+ ($title)}"
 )
 
-is_former_node() { has marks "$1" node "$us" && ! has own_interfaces "$1"; }
+is_former_node() { ! has own_interfaces "$1" && (us=$all_of_us && has_mark "$1" node); }
 
 refuse_unknown_node() {
-    refuse "$1 was set up as a node, but this script does not know it; run ocf-aws setup again. If it has left the cluster: --adopt $1"
+    refuse "$1 was set up as a node, but this script does not know it; run ocf-aws plan again. If it has left the cluster: --adopt $1"
 }
 
 # A script that is older than a node must not take that node's ports and fencing away. A fenced node is stopped.

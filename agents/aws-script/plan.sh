@@ -2,8 +2,9 @@
 # The plan is the difference between two tables of objects:
 #   wanted   KIND REGION PLACE ITEM VALUE
 #   present  KIND REGION PLACE ITEM VALUE OWNER
-# OWNER is "ours" if only this service uses the object, and "kept" if it must stay. Any other OWNER is the word by
-# which --adopt makes the object ours.
+# OWNER is "ours" if only the services of this script use the object, and "kept" if it must stay. Any other OWNER is
+# the word by which --adopt makes the object ours. Two more tables say which service has declared an object:
+#   wanted_by, found_by  KIND PLACE ITEM SERVICE
 # Each kind has the functions show_KIND, add_KIND, drop_KIND and terraform_KIND, which read $at, $place, $items and $value.
 
 # Objects are added in this order, and dropped in reverse. IAM is first, because administrators most often lack its
@@ -12,14 +13,52 @@ kinds='role profile membership grant association mark group closure rule attachm
 # One call changes all items of a place.
 batched='grant mark rule attachment target'
 
-want() { put wanted "$1" "$at" "$2" "$3" "${4:--}"; }
-is_adopted() { among "$1" "$adopted"; }
-refuse() { put refusals "$*"; }
-note() { put notes "$*"; }
+# These tables differ between the services. All others are common.
+own_tables='named_gateways routed_tables zones namesakes elastic balancer_addresses topic_keys'
+
+# as_service SERVICE COMMAND...: run a command with the variables of one service. Outside of it, $about is empty,
+# $name and $us list all services, and only the variables of describe_cluster are valid.
+as_service() (
+    describe "$1"
+    shift
+    about=$name us=$label:$name at=$region
+    # shellcheck disable=SC2046 # a list
+    (cd "$work" && ln -sf $(for table in $own_tables; do echo "of.$name/$table"; done) .)
+    "$@"
+)
+
+each_service() { for each in $services; do as_service "$each" "$@"; done; }
+
+# values_of VARIABLE: print the different values that the services have.
+values_of() (
+    for each in $services; do
+        describe "$each"
+        eval "printf '%s\n' \"\$$1\""
+    done | awk 'NF && !seen[$0]++'
+)
+
+# want KIND PLACE ITEM [VALUE]
+want() {
+    put wanted "$1" "$at" "$2" "$3" "${4:--}"
+    [ -z "$about" ] || put wanted_by "$1" "$2" "$3" "$about"
+}
 
 # have KIND PLACE ITEM VALUE OWNER
 have() {
     if is_adopted "$5"; then put present "$1" "$at" "$2" "$3" "$4" ours; else put present "$1" "$at" "$2" "$3" "$4" "$5"; fi
+    [ -z "$about" ] || put found_by "$1" "$2" "$3" "$about"
+}
+
+is_adopted() { among "$1" "$adopted"; }
+refuse() { put refusals "${about:--}" "$*"; }
+note() { put notes "${about:--}" "$*"; }
+
+# show_messages TABLE PREFIX: print each text once. If there are several services, name those that it is about.
+show_messages() {
+    rows "$1" | awk -v prefix="$2" -v services="$services" '
+        { text = substr($0, length($1) + 2); if (!(text in about)) order[++n] = text }
+        { about[text] = about[text] ($1 == "-" || $1 == services ? "" : ", " $1) }
+        END { for (i = 1; i <= n; i++) print prefix (about[order[i]] == "" ? "" : substr(about[order[i]], 3) ": ") order[i] }'
 }
 
 # ask ACCOUNT TEXT: only another account can do this.
@@ -49,8 +88,9 @@ compare() {
                 else if (owner[key] != "kept") print "untagged", key, present[key], owner[key]
             }
         }' >"$work/difference"
-    for table in additions untagged; do rows difference "$table" | cut -d ' ' -f 2- | as_steps >"$work/$table"; done
-    rows difference surplus | cut -d ' ' -f 2- | as_steps | sed '1!G;h;$!d' >"$work/surplus"
+    { tag_differences && rows difference | sed '/^[a-z]* mark [^ ]* [^ ]* eni-/d'; } >"$work/changes"
+    for table in additions untagged; do rows changes "$table" | cut -d ' ' -f 2- | as_steps >"$work/$table"; done
+    rows changes surplus | cut -d ' ' -f 2- | as_steps | sed '1!G;h;$!d' >"$work/surplus"
 }
 
 # each_step TABLE COMMAND...
@@ -60,12 +100,12 @@ each_step() {
     while read -r kind at place value sign items; do "$@"; done <"$steps"
 }
 
-list_step() { "show_$kind" | sed "s/^/$1 /"; }
+list_step() { [ "$kind$verbose" = mark ] || "show_$kind" | sed "s/^/$1 /"; }
 
-# plan_step add|drop
+# plan_step add|drop: a step can make notes, so it runs even if its calls are not shown.
 plan_step() {
     list_step "$sign"
-    "$1_$kind"
+    if [ -n "$verbose" ]; then "$1_$kind"; else "$1_$kind" >/dev/null; fi
 }
 
 apply_step() { "$1_$kind"; }
@@ -80,7 +120,11 @@ change() {
     printf '      aws'
     [ "$at" = "$region" ] || set -- "$@" --region "$at"
     for word in "$@"; do
-        case $word in *[!A-Za-z0-9_./:=,-]*) printf " '%s'" "$word" ;; *) printf ' %s' "$word" ;; esac
+        case $word in
+        *\'*) printf " '%s'" "$(printf '%s\n' "$word" | sed "s/'/'\\\\''/g")" ;;
+        *[!A-Za-z0-9_./:=,-]*) printf " '%s'" "$word" ;;
+        *) printf ' %s' "$word" ;;
+        esac
     done
     echo
 }
@@ -95,7 +139,7 @@ insist() {
     tries=0
     until call "$@" >"$work/answer"; do
         if [ "$2" = create-role ] && error_is AccessDenied; then
-            fail "you may not create the role, and nothing was changed; give --permissions-boundary or --role to ocf-aws setup: $(last_error)"
+            fail "you may not create the role, and nothing was changed; set permissions-boundary or role in the file: $(last_error)"
         fi
         if ! error_is "$early" || [ $((tries += 1)) -gt 40 ]; then
             fail "$1 $2 failed; remove the cause, and run this again to finish: $(last_error)"
@@ -107,7 +151,7 @@ insist() {
 # check_quota CODE DEFAULT NOW ADDED WHAT REMEDY: a quota of Amazon VPC.
 check_quota() (
     if [ "$4" = 0 ] || [ $(($3 + $4)) -le "$2" ] || is_adopted "$1"; then exit 0; fi
-    if limit=$(export AWS_MAX_ATTEMPTS=2 && call service-quotas get-service-quota --service-code vpc --quota-code "$1" --query Quota.Value); then
+    if limit=$(export AWS_MAX_ATTEMPTS=2 && look service-quotas get-service-quota --service-code vpc --quota-code "$1" --query Quota.Value); then
         [ $(($3 + $4)) -le "${limit%.*}" ] || refuse "$(($3 + $4)) $5 exceed the quota of ${limit%.*}; raise $1, or $6"
     elif [ "$3" -gt "$2" ]; then
         note "The quota $1 could not be read. It must allow $(($3 + $4)) $5."

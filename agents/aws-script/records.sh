@@ -46,10 +46,11 @@ find_records() (
 other_site_has() (
     [ -n "$ticket" ] || exit 1
     for at in $(pick 3 zone_vpcs "$1"); do
-        has homes _ "$at" || try_fetch "Tags[].['far_marks', '$2']" ec2 describe-tags --filters "Name=key,Values=ocf-aws-*:$name:$2" ||
+        has homes _ "$at" || try_fetch "Tags[?ends_with(Key, ':$name:$2') || (ends_with(Key, ':$name:node') && contains(Value, ';$2='))].['far_marks',
+            '$name', '$2']" ec2 describe-tags --filters 'Name=key,Values=ocf-aws-*' ||
             note "The other site could not be looked for in $at: $(last_error)"
     done
-    has far_marks "$2"
+    has far_marks "$name" "$2"
 )
 
 # A private zone answers only in its VPCs.
@@ -68,12 +69,13 @@ check_resolution() (
 
 want_record() (
     host=$(lower "$dns_name")
-    has zones || refuse "account $account has no private hosted zone $dns_zone for the nodes' VPC; create it for the VPCs of nodes and clients, or give --dns-zone"
+    has zones || refuse "account $account has no private hosted zone $dns_zone for the nodes' VPC; create it for the VPCs of nodes and clients, or set dns-zone"
     ! has zones || check_resolution
     for zone in $(rows zones); do
         place=$zone/$host what=record:$(digest "$zone/$host")
         if has marks _ "$what" "$us" || is_adopted "$host" || other_site_has "$zone" "$what"; then is_ours=yes; else is_ours=''; fi
         [ -z "$(rivals _ "$what")" ] || refuse "$host belongs to $(rivals _ "$what"); choose another name"
+        claim "$what"
         [ -n "$is_ours$(for network in $(pick 1 homes); do rows zone_vpcs "$zone" "$network"; done)" ] ||
             refuse "the zone $dns_zone ($zone) is not associated with the nodes' VPC; associate it. If only the clients need it: --adopt $host"
         rows records "$place" | while read -r _ type values _ identifier; do

@@ -42,8 +42,9 @@ find_roles() (
         owner=kept
     elif has roles "$label"; then
         fetch "AttachedPolicies[].['managed', '$label', PolicyName]" iam list-attached-role-policies --role-name "$label"
+        ours="$label $label-fence $(pick 3 present grant | cut -d / -f 2)"
         users=$(words "$(strangers_with "$label") $(pick 2 managed "$label") $(pick 2 policies "$label") $(pick 1 profiles _ _ "$label")" |
-            while read -r user; do among "$user" "$label $label-$name $label-fence" || echo "$user"; done | joined ' ')
+            while read -r user; do among "$user" "$ours" || echo "$user"; done | joined ' ')
         [ -z "$users" ] || { owner=kept && note "The role $label stays, because of $users."; }
     fi
     ! has roles "$label" || have role "$label" - - "$owner"
@@ -57,7 +58,7 @@ find_roles() (
     [ -z "$others" ] || refuse "the cluster still needs fencing for $others; leave out --with-fencing"
 )
 
-# Print the profile for a node that has none: that of --role, of another node, or a new one.
+# Print the profile for a node that has none: that of the key "role", of another node, or a new one.
 default_profile() {
     if [ -n "$node_role" ]; then
         first 1 profiles _ _ "$node_role"
@@ -68,7 +69,7 @@ default_profile() {
 
 want_roles() (
     default=$(default_profile)
-    [ -n "$default" ] || { refuse "--role $node_role: no instance profile has a role of this name; create both" && exit 0; }
+    [ -n "$default" ] || { refuse "role $node_role: no instance profile has a role of this name; create both" && exit 0; }
     rows nodes | while read -r node at instance _; do
         profile=$(profile_of "$instance")
         if among "$profile" "None $label"; then
@@ -83,15 +84,13 @@ want_roles() (
         if [ "${role:-None}" = None ]; then
             refuse "the instance profile $profile of $node has no role; add one"
         elif [ "${node_role:-$role}" != "$role" ]; then
-            refuse "--role $node_role: $node has the role $role, and an instance has only one; replace its profile, or name that role"
+            refuse "role $node_role: $node has the role $role, and an instance has only one; replace its profile, or name that role"
         else
             put used_roles "$role"
         fi
     done
     for role in $(rows used_roles); do
-        for policy in fence "$name"; do
-            for grant in $(pick 2 needs "$policy"); do want grant "$role/$label-$policy" "$grant"; done
-        done
+        want_grants "$role"
         check_sharing "$role"
         check_boundary "$role"
     done
@@ -114,12 +113,12 @@ check_boundary() (
     boundary=$(pick 3 roles "$1")
     boundary=${boundary:-${permissions_boundary:-None}}
     [ "${permissions_boundary:-$boundary}" = "$boundary" ] ||
-        refuse "--permissions-boundary is for a new role, and $1 exists with the boundary $boundary; change it in IAM"
+        refuse "permissions-boundary is for a new role, and $1 exists with the boundary $boundary; change it in IAM"
     if [ "$boundary" = None ] || is_adopted "$boundary"; then exit 0; fi
     unknown="The permissions boundary $boundary of $1 could not be checked; it must allow policy.json."
-    if ! version=$(call iam get-policy --policy-arn "$boundary" --query Policy.DefaultVersionId) ||
-        ! limit=$(call iam get-policy-version --policy-arn "$boundary" --version-id "$version" --query 'to_string(PolicyVersion.Document)'); then
-        if error_is NoSuchEntity; then refuse "--permissions-boundary $boundary: IAM has no such policy"; else note "$unknown"; fi
+    if ! version=$(look iam get-policy --policy-arn "$boundary" --query Policy.DefaultVersionId) ||
+        ! limit=$(look iam get-policy-version --policy-arn "$boundary" --version-id "$version" --query 'to_string(PolicyVersion.Document)'); then
+        if error_is NoSuchEntity; then refuse "permissions-boundary $boundary: IAM has no such policy"; else note "$unknown"; fi
         exit 0
     fi
     # Few instances have a licence or a group of hosts, so a boundary need not allow those.

@@ -6,6 +6,7 @@
 #   tables   ID VPC|GATEWAY OWNER REGION TAGS
 #   uses     TABLE SUBNET|main|gateway
 #   routes   TABLE DESTINATION TARGET STATE ORIGIN INSTANCE
+#   destinations  DESTINATION SERVICE
 # The mark of a route has the target that it may have beside a node, or "any".
 # shellcheck disable=SC2030,SC2031 # subshells keep variables local
 
@@ -47,7 +48,9 @@ leads_to_node() {
 # shellcheck disable=SC2046 # a list
 own_destinations() { with_length $(words "$routed $transit_gateway_ip $region_ips" | sed 's/.*=//'); }
 
-# Another service of the cluster has this address as its --booth-ip.
+list_destinations() { for destination in $(own_destinations); do put destinations "$destination" "$name"; done; }
+
+# Another service of the cluster has this address as its booth-ip.
 is_shared_booth() { words "$(other_users _ "booth:${1%/*}")" | grep -q "^$label:"; }
 
 # Declare the routes of our destinations that lead where the cluster or aws.sh may have pointed them.
@@ -55,8 +58,10 @@ find_routes() (
     rows marks _ _ "$us" | while read -r table _ _ _ at; do
         case $table in tgw-rtb-*) read_gateway_table "$table" None ;; esac
     done
-    # shellcheck disable=SC2046 # a list
-    named="$(own_destinations) $(with_length $(words "$adopted" | matching inside 1 '0.0.0.0/0 ::/0'))"
+    # Only the service that has an address knows whether the other site needs its routes.
+    named=$(own_destinations && for address in $(words "$adopted" | matching inside 1 '0.0.0.0/0 ::/0'); do
+        has destinations "$(with_length "$address")" || with_length "$address"
+    done)
     for destination in $(words "$named $(recall route)"); do
         rows routes _ "$destination" | while read -r table _ target state origin instance; do
             among "$origin" 'CreateRoute static' || continue
@@ -69,7 +74,7 @@ find_routes() (
             fi
             if has homes "$holder" && ! among "$table" "${route_tables:-$table} $adopted"; then unmarked=kept; fi
             ! is_shared_booth "$destination" || unmarked=kept
-            if [ "$unmarked" != kept ] && is_for_both_sites "$destination" && ! is_adopted both-sites && { [ "$mode" != add ] || ! is_adopted "$destination"; }; then
+            if [ "$unmarked" != kept ] && is_for_both_sites "$destination" && ! is_adopted both-sites && { [ -n "$drops$form" ] || ! is_adopted "$destination"; }; then
                 unmarked=kept
                 [ -z "$drops" ] || has marks "$table" "route:$destination" ||
                     note "The untagged routes for $destination stay, because the other site needs them too. Only when $name is gone from both, add both-sites to --adopt."
@@ -84,24 +89,25 @@ find_routes() (
 )
 
 find_forwarding() (
+    has_routes=$(values_of routed)$(values_of transit_gateway_ip)
     # Routes of other services, or of nobody, need the check off on each node.
     others=$(for eni in $(rows own_interfaces); do rows routes _ _ "$eni"; done | while read -r table destination _; do
         has present route _ "$table" "$destination" _ ours || echo "$destination"
     done | sort -u)
-    unknown=$(for destination in $others; do among "$destination" "$(own_destinations)" && ! is_shared_booth "$destination" || echo "$destination"; done)
+    unknown=$(for destination in $others; do has destinations "$destination" && ! is_shared_booth "$destination" || echo "$destination"; done)
     for destination in $unknown; do
         if [ -z "$drops" ] || has marks _ "route:$destination" || is_shared_booth "$destination"; then continue; fi
         # The check does not concern a service that has never had routes.
-        [ -n "$routed$transit_gateway_ip" ] || pick 4 present grant | grep -q '^ec2:ReplaceRoute|' || continue
+        [ -n "$has_routes" ] || pick 4 present grant _ _ _ _ ours | grep -q '^ec2:ReplaceRoute|' || continue
         users=$(services_with_policy | joined ' ')
         advice="If only $name had that address, this deletes its routes: --adopt $destination"
         [ -z "$users" ] || advice="Leave them while another service ($users) may have that address."
         note "Untagged routes lead $destination to the nodes, so the source/destination check stays off. $advice"
     done
-    for eni in $(words "$(pick 5 nodes) $(pick 1 marks _ forwarding "$us")"); do
+    for eni in $(words "$(pick 5 nodes) $(our_marks _ forwarding | cut -d ' ' -f 1)"); do
         at=$(pick 7 interfaces "$eni" _ _ _ False) unmarked=kept
         [ -n "$at" ] || continue
-        if [ -n "$routed$transit_gateway_ip" ] || is_adopted "$eni"; then unmarked=$eni; fi
+        if [ -n "$has_routes" ] || is_adopted "$eni"; then unmarked=$eni; fi
         owner=$(owner_by_mark "$eni" forwarding "$unmarked")
         if [ -n "$unknown" ]; then owner=kept; elif [ -n "$others" ] && [ "$owner" = ours ]; then owner=$eni; fi
         have forwarding "$eni" - - "$owner"
@@ -123,7 +129,7 @@ check_cover() {
             read_gateway "$target"
             behind=$(first 6 attachments _ "$target" vpc "$(first 2 tables "$1")")
             if [ "${behind:-None}" != None ]; then
-                ! once cover "$behind" "$2" || check_cover "$behind" "$2"
+                ! once cover "$name" "$behind" "$2" || check_cover "$behind" "$2"
                 continue
             fi
             if has named_gateways "$target"; then continue; fi
@@ -140,6 +146,7 @@ check_cover() {
 want_route() (
     place=$1 items=$2 value=$(pick 5 present route _ "$1" "$2") owner=$(first 3 tables "$1")
     users=$(rivals "$1" "route:$2")
+    claim "route:$2"
     # The services of a cluster share its booth site.
     [ -z "$users" ] || [ "${2%/*}" = "$booth_ip" ] || refuse "the route for $2 belongs to $users; choose another address"
     if [ -z "$value" ]; then
@@ -156,7 +163,7 @@ want_route() (
     fi
     put routed_tables "$1" "$2"
     [ "$owner" = "$account" ] || exit 0
-    ! needs_mark "$1" "route:$2" route "$1" "$2" || want mark "route:$2" "$1" "$4"
+    ! needs_mark "$1" "route:$2" route "$1" "$2" || want_mark "route:$2" "$1" "$4"
     want route "$1" "$2" "$value"
 )
 
@@ -189,7 +196,7 @@ choose_home_tables() {
         $(for eni in $(pick 5 nodes _ _ _ "$1"); do pick 4 interfaces "$eni"; done)")")
 }
 
-# check_other_tables VPC DESTINATION: without --route-tables, the agent also moves the routes outside $chosen.
+# check_other_tables VPC DESTINATION: without route-tables, the agent also moves the routes outside $chosen.
 check_other_tables() {
     [ -n "$route_tables" ] || rows routes _ "$2" _ _ CreateRoute | while read -r table _ taken _; do
         if ! has tables "$table" "$1" || among "$table" "$chosen" || has present route _ "$table" "$2" || has named_gateways "$taken"; then continue; fi
@@ -211,7 +218,7 @@ any_node() {
     done | sed -n 1p
 }
 
-# allow_through ROLE OPTION OWNER 'ACTION ...' 'RESOURCE ...': the agents change another account's routes in a role of that account.
+# allow_through ROLE KEY OWNER 'ACTION ...' 'RESOURCE ...': the agents change another account's routes in a role of that account.
 allow_through() {
     if [ -n "$1" ]; then
         allow sts:AssumeRole "$1"
@@ -220,7 +227,7 @@ allow_through() {
         allow "$4" "$5"
         return 0
     else
-        refuse "the routes belong to account $3; ask it for the role above, and give that to ocf-aws setup as $2"
+        refuse "the routes belong to account $3; ask it for the role above, and set that in the file as $2"
     fi
     allow_in "$3" "$4" "$5"
     ask "$3" "Create a role${1:+ $1} with the policy in policy-$3.json. It must trust the role of the nodes."
@@ -237,8 +244,8 @@ moved_tables() {
 allow_routes() (
     [ -n "$2" ] || exit 0
     owner=$(pick 2 vpcs "$1")
-    allow_through "$role_arn" --role-arn "$owner" 'ec2:DescribeRouteTables ec2:DescribeNetworkInterfaces' '*'
-    allow_through "$role_arn" --role-arn "$owner" ec2:ReplaceRoute "$(for table in $2; do arn "route-table/$table" "$owner"; done)"
+    allow_through "$role_arn" role-arn "$owner" 'ec2:DescribeRouteTables ec2:DescribeNetworkInterfaces' '*'
+    allow_through "$role_arn" role-arn "$owner" ec2:ReplaceRoute "$(for table in $2; do arn "route-table/$table" "$owner"; done)"
 )
 
 # want_home_routes VPC ADDRESS|NETWORK
@@ -258,13 +265,13 @@ want_home_routes() (
 
 want_routes() (
     for table in $route_tables; do
-        has homes "$(first 2 tables "$table")" || refuse "--route-tables: $table is no route table of the nodes' VPC"
+        has homes "$(first 2 tables "$table")" || refuse "route-tables: $table is no route table of the nodes' VPC"
     done
     rows homes | while read -r network at; do
         for destination in $(value_of "$at" "$region_ips" "$routed"); do want_home_routes "$network" "$destination"; done
     done
     rows nodes | while read -r _ at _ _ eni _; do
-        ! needs_mark "$eni" forwarding forwarding "$eni" - || want mark forwarding "$eni"
+        ! needs_mark "$eni" forwarding forwarding "$eni" - || want_mark forwarding "$eni"
         want forwarding "$eni" -
     done
     allow ec2:DescribeNetworkInterfaces '*'
@@ -277,10 +284,8 @@ check_route_quotas() (
         at=$(pick 4 tables "$table")
         for family in 0.0.0.0/0 ::/0; do
             check_quota L-93826ACB 500 "$(rows routes "$table" | sed /Propagation/d | matching inside 2 $family | count)" \
-                "$(rows additions route _ "$table" | matching inside 6 $family | count)" "routes in $table" "leave it out of --route-tables"
+                "$(rows additions route _ "$table" | matching inside 6 $family | count)" "routes in $table" "leave it out of route-tables"
         done
-        [ $(($(pick 5 tables "$table") + $(rows difference additions mark _ _ "$table" | count))) -le 50 ] ||
-            refuse "$table would have more than the 50 tags that EC2 allows; delete one"
     done
 )
 
@@ -301,7 +306,7 @@ drop_route() {
     tgw-*) change ec2 delete-transit-gateway-route --transit-gateway-route-table-id "$place" --destination-cidr-block "$items" ;;
     *) change ec2 delete-route --route-table-id "$place" "--$(destination_option)" "$items" ;;
     esac
-    [ "${value%%-*}$transit_gateway_ip" = tgw ] || ! has wanted route _ _ "$items" ||
+    ! has wanted route _ _ "$items" || { [ "${value%%-*}" = tgw ] && ! among "${items%/*}" "$(values_of transit_gateway_ip)"; } ||
         note "The monitor of $items reports a deleted route until you run on the active node: crm_resource --resource RESOURCE --force-start"
 }
 

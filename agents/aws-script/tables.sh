@@ -3,7 +3,7 @@
 # A function in ( ) has its own variables.
 
 fail() {
-    echo "aws.sh: $*" | tee -a "$work/failures" >&2
+    printf 'aws.sh: %s\n' "$*" | tee -a "$work/failures" >&2
     exit 1
 }
 
@@ -56,6 +56,17 @@ call() {
     AWS_REGION=$at AWS_DEFAULT_REGION=$at aws "$@" </dev/null 2>"$work/error"
 }
 
+# Like call, for a read. AWS gets each question only once before the first change, however many services ask it.
+look() (
+    [ -z "$applying" ] || { call "$@" && exit 0 || exit 1; }
+    question=$(printf '%s ' "$at" "$@" | tr '\n' ' ')
+    printf '%s\n' "$question" >>"$work/questions"
+    kept=$work/reply.$(grep -nFx -e "$question" "$work/questions" | sed 's/:.*//; q')
+    if [ ! -e "$kept" ]; then call "$@" >"$kept" || cp "$work/error" "$kept.error"; fi
+    [ ! -e "$kept.error" ] || { cp "$kept.error" "$work/error" && exit 1; }
+    cat "$kept"
+)
+
 error_is() { grep -Eq "\(($1)\)" "$work/error"; }
 last_error() { awk NF "$work/error" | joined ' '; }
 
@@ -64,7 +75,7 @@ last_error() { awk NF "$work/error" | joined ' '; }
 try_fetch() (
     query=$1
     shift
-    call "$@" --query "$query" >"$work/answer" || exit 1
+    look "$@" --query "$query" >"$work/answer" || exit 1
     WORK=$work awk -F '\t' 'NF > 1 {
         if ($2 == "^") $2 = parent; else parent = $2
         row = ""

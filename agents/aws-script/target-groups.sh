@@ -30,7 +30,7 @@ check_target_ports() (
     for number in $(for target in $(node_targets); do target_ports "$target"; done | sort -u); do
         for port in $ports; do port_range "$port"; done |
             awk -F , -v protocols="$protocols" -v n="$number" 'index(protocols, $1) && $2 <= n && n <= $3 { found = 1 } END { exit !found }' ||
-            refuse "--target-group $place sends clients to $protocols port $number, but $name has $ports; give ocf-aws setup a new group with the service's port, and point the listener to it after cluster.sh. If the service listens on $number too, add that to --more-ports"
+            refuse "target-group $place sends clients to $protocols port $number, but $name has $ports; name a new group with the service's port, and point the listener to it after ocf-aws apply. If the service listens on $number too, add that to more-ports"
     done
 )
 
@@ -60,24 +60,28 @@ find_target_group() (
     have check "$1" - "$check" "$owner"
 )
 
+# Print the groups that the service has or had.
+own_target_groups() { words "${target_group#*:targetgroup/} $(recall check)"; }
+
 find_target_groups() (
     for at in $(pick 2 homes); do
-        for place in $(words "${target_group#*:targetgroup/} $(recall check)"); do find_target_group "$place"; done
+        for place in $(own_target_groups); do find_target_group "$place"; done
     done
 )
 
 want_target_group() (
     place=${target_group#*:targetgroup/} at=$(echo "$target_group" | cut -d : -f 4)
     if [ "$target_group" != "$(target_group_arn)" ] || ! has target_groups "$place"; then
-        refuse "--target-group $target_group: account $account has no such group in a region of the nodes" && exit 0
+        refuse "target-group $target_group: account $account has no such group in a region of the nodes" && exit 0
     fi
     network=$(pick 3 target_groups "$place")
     case $(pick 2 target_groups "$place"):$(pick 4 target_groups "$place") in
-    *:HTTP* | *:GENEVE | alb:* | lambda:*) refuse "--target-group $place is not for instances behind a Network Load Balancer; create one for TCP or UDP" ;;
-    instance:*) [ "$(pick 4 nodes)" = "$network" ] || refuse "--target-group $place takes only instances of $network; create one for the nodes' VPC" ;;
+    *:HTTP* | *:GENEVE | alb:* | lambda:*) refuse "target-group $place is not for instances behind a Network Load Balancer; create one for TCP or UDP" ;;
+    instance:*) [ "$(pick 4 nodes)" = "$network" ] || refuse "target-group $place takes only instances of $network; create one for the nodes' VPC" ;;
     esac
     users=$(other_users _ "check:$place")
-    [ -z "$users" ] || { refuse "--target-group $place belongs to $users; create another one" && exit 0; }
+    claim "check:$place"
+    [ -z "$users" ] || { refuse "target-group $place belongs to $users; create another one" && exit 0; }
     [ -z "$ports" ] || check_target_ports
     [ -z "$checks_targets" ] || allow 'elasticloadbalancing:DescribeTargetHealth elasticloadbalancing:DescribeTargetGroups
         elasticloadbalancing:DescribeTargetGroupAttributes' '*'
@@ -87,13 +91,13 @@ want_target_group() (
     can_terminate || check=${check%|*}\|${before##*|}
     for target in $(pick 4 present target _ "$place" _ _ kept); do
         is_adopted "$target" || { [ "$check" = "$before" ] && has marks _ "check:$place" "$us"; } ||
-            refuse "--target-group $place has the target $(with_owner "$target"), which is no node and would fail the new health check; create another group. To cut that target off from its clients: --adopt $target"
+            refuse "target-group $place has the target $(with_owner "$target"), which is no node and would fail the new health check; create another group. To cut that target off from its clients: --adopt $target"
     done
     remember "check:$place" "$(first 4 marks _ "check:$place" "$us" | grep . || echo "$before")"
     want check "$place" - "$check"
     for target in $(node_targets); do
         what=target:$(digest "$place"):$target
-        if [ "$mode" = terraform ] || needs_mark _ "$what" target "$place" "$target"; then remember "$what"; fi
+        if [ -n "$form" ] || needs_mark _ "$what" target "$place" "$target"; then remember "$what"; fi
         want target "$place" "$target"
     done
     balancer=$(pick 5 target_groups "$place")
@@ -106,7 +110,7 @@ want_target_group() (
         refuse "EC2 lists no interface of ${balancer#*:loadbalancer/} yet; run this again when that load balancer is active"
     fi
     [ "$(attribute preserve_client_ip.enabled true)" = true ] ||
-        note "$place hides the addresses of clients, so only the load balancer's own security group can limit them to --clients."
+        note "$place hides the addresses of clients, so only the load balancer's own security group can limit them to the networks of the key clients."
 )
 
 # Set the variables of a check.
@@ -138,11 +142,12 @@ show_check() (
 
 add_check() {
     set_check "$value"
-    ! has targets "$place" || has checks "$place" _ "$probe_port" ||
-        note "The targets of $place are unhealthy until cluster.sh has started the listener on port $probe_port."
+    port=$(echo "$value" | cut -d '|' -f 2)
+    ! has targets "$place" || has checks "$place" _ "$port" ||
+        note "The targets of $place are unhealthy until ocf-aws apply has started the listener on port $port."
 }
 
-drop_check() { set_check "$(first 4 marks _ "check:$place" "$us")"; }
+drop_check() { set_check "$(our_marks _ "check:$place" | awk 'NR == 1 { print $4 }')"; }
 
 show_target() { for item in $items; do echo "target $item in $place, port $(target_ports "$item" | joined ,)"; done; }
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-# Transit Gateways. The address gets routes only where the network already connects --clients with the nodes.
+# Transit Gateways. The address gets routes only where the network already connects the clients with the nodes.
 #   named_gateways  ID REGION fixed|moving
 #   gateways        ID OWNER
 #   attachments     ID GATEWAY TYPE RESOURCE OWNER TABLE
@@ -67,7 +67,7 @@ far_holders() {
     done | sort -u
 }
 
-# Without --remote-nodes, only a mark tells the other site from another team that uses the address.
+# Without remote-nodes, only a mark tells the other site from another team that uses the address.
 check_other_site() {
     [ -n "$remote_nodes" ] || for eni in $(far_holders "$1"); do
         is_adopted "$eni" || among "$name" "$(pick 3 marks "$eni" node | cut -d : -f 2)" ||
@@ -173,17 +173,17 @@ want_in_own_gateway() (
         table=$(pick 6 attachments "$id" "$gateway")
         if [ "${table:-None}" = None ] || [ "$motion $id" = "fixed $target" ]; then continue; fi
         among "$id" "$inner" || has routes "$table" "$destination" || reaches_nodes "$table" "$inner" || continue
-        ! once route "$table" "$destination" || want_route "$table" "$destination" "$target" "$mark"
+        ! once route "$name" "$table" "$destination" || want_route "$table" "$destination" "$target" "$mark"
         want_behind "$id"
     done
     for table in $(pick 1 tables _ "$gateway"); do
         ! is_adopted "$table" || want_route "$table" "$destination" "$target" "$mark"
     done
     [ "$motion" = fixed ] || exit 0
-    [ -n "$(moved_tables "$gateway" "$destination")" ] || note "$gateway gets no route, because none of --clients $served is behind it."
+    [ -n "$(moved_tables "$gateway" "$destination")" ] || note "$gateway gets no route, because none of the clients $served is behind it."
     for network in $clients; do
         is_inside "$network" "$(pick 2 blocks "$active")" || [ -n "$(client_attachments "$returning" "$network")" ] ||
-            note "The clients in $network are not served: $gateway has no route from the nodes to them. If they are behind it, add that, and run this again. Clients behind VPC peering need --dns-name without --ip."
+            note "The clients in $network are not served: $gateway has no route from the nodes to them. If they are behind it, add that, and run this again. Clients behind VPC peering need dns-name without ip."
     done
 )
 
@@ -204,7 +204,7 @@ allow_gateway() (
                 if has homes "$resource" || [ "$type" = peering ]; then arn "transit-gateway-attachment/$id" && arn "transit-gateway-attachment/$id" "$its"; fi
             done)
     fi
-    set -- "${transit_gateway_role_arn:-$role_arn}" --transit-gateway-role-arn "$owner"
+    set -- "${transit_gateway_role_arn:-$role_arn}" transit-gateway-role-arn "$owner"
     allow_through "$@" ec2:ReplaceTransitGatewayRoute "$resources"
     allow_through "$@" 'ec2:DescribeTransitGatewayRouteTables ec2:DescribeTransitGatewayAttachments
         ec2:DescribeTransitGatewayPeeringAttachments ec2:SearchTransitGatewayRoutes' '*'
@@ -228,6 +228,6 @@ want_gateways() {
     done
     [ -z "$transit_gateway_ip" ] || for network in $(pick 1 homes); do
         [ -n "$(for gateway in $(pick 2 entrances _ _ "$network"); do rows named_gateways "$gateway" _ moving; done)" ] ||
-            refuse "--transit-gateways has no gateway to which $network is attached; add it"
+            refuse "transit-gateways has no gateway to which $network is attached; add it"
     done
 }

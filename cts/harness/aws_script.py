@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Runs the aws.sh of `ocf-aws setup` in a lab without a cluster, and compares AWS's whole state."""
+"""Runs the aws.sh of `ocf-aws plan` in a lab without a cluster, and compares AWS's whole state."""
 
 import contextlib
 import json
 import re
-from collections.abc import Iterator, Sequence
+import subprocess
+from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -12,12 +13,14 @@ from lab import neighbourhood
 from lab.handle import Lab
 from lab.topology import PUBLIC_IP, REGION, SCENARIOS, SECONDARY, VIP
 
-from harness import inventory, setup
+from harness import inventory, release, setup
 from harness.clusters import logged_lab
 from harness.lab_names import lab_name
 
-SERVICE = "--service systemd:web --check-port 8080 --clients 10.0.0.0/16"
+SERVICE = "--service systemd:{name} --check-port 8080 --clients 10.0.0.0/16"
 EVERYTHING = ("--remove", "--with-fencing")
+_FLAGS = ("ticket",)
+_MAPS = ("nodes", "instances", "regions", "transit-gateways", "disk")
 # The scenario and the options of each way in. Account.write() fills in the ids.
 WAYS = {
     "ip": ("neighbourhood", f"--ip {VIP} --more-ports 9000-9010,udp/53"),
@@ -43,6 +46,17 @@ def offered(output: str) -> list[str]:
     return ["--adopt", re.findall(r"--adopt (\S+)$", output, re.MULTILINE)[-1]]
 
 
+def matching(state: dict[str, Any], *texts: str) -> list[str]:
+    """Return the keys of the entries of AWS's state that contain all texts."""
+    return [key for key, its in state.items() if all(one in key + json.dumps(its) for one in texts)]
+
+
+def _value(key: str, text: str) -> Any:
+    if key in _MAPS:
+        return dict(pair.split("=") for pair in text.split(","))
+    return text.split(",") if "," in text else key in _FLAGS or text
+
+
 class Account:
     def __init__(self, lab: Lab):
         self.lab = lab
@@ -64,24 +78,70 @@ class Account:
     def table(self, name: str, vpc: str = "main") -> str:
         return str(self.region["vpcs"][vpc]["route_tables"][name]["id"])
 
-    def write(
-        self, options: str, name: str = "web", service: str = SERVICE, program: str = "ocf-aws"
-    ) -> None:
-        """Run `setup` in a new directory. `options` take precedence over those of `service`."""
+    def _keys(self, name: str, options: str) -> dict[str, str]:
+        """Turn options of `setup` into keys, and add those of the lab. The last value counts."""
         nodes = self.lab.topology.nodes.values()
-        given = {
-            "--nodes": ",".join(f"{one.name}={one.enis[0].ip}" for one in nodes),
-            "--instances": ",".join(f"{one.name}={one.instance}" for one in nodes),
-            "--region": REGION,
+        keys = {
+            "nodes": ",".join(f"{one.name}={one.enis[0].ip}" for one in nodes),
+            "instances": ",".join(f"{one.name}={one.instance}" for one in nodes),
+            "region": REGION,
         }
-        words = f"{service} {options}".format(**self.ids).split()
-        flags = [word for word in words if word == "--ticket"]
-        words = [word for word in words if word not in flags]
-        given |= dict(zip(words[::2], words[1::2], strict=True))
-        argv = flags + [f"{option}={value}" for option, value in given.items()]
+        words = iter(options.format(name=name, **self.ids).split())
+        for word in words:
+            key = word.removeprefix("--")
+            keys[key] = "true" if key in _FLAGS else next(words)
+        return keys
+
+    def write(self, options: str, name: str = "web", service: str = SERVICE) -> None:
+        """Plan a file with one service. `options` take precedence over those of `service`."""
+        self.write_file(name, {name: options}, service)
+
+    def write_file(self, name: str, services: Mapping[str, str], common: str = SERVICE) -> None:
+        """Plan a file in a new directory, and copy that to the desk."""
+        cluster: dict[str, Any] = {}
+        blocks: dict[str, dict[str, Any]] = {}
+        for service, options in services.items():
+            keys = {
+                key: _value(key, text)
+                for key, text in self._keys(service, f"{common} {options}").items()
+            }
+            cluster = {key: keys.pop(key) for key in ("nodes", "instances", "region")}
+            blocks[service] = keys
+        text = json.dumps({"cluster": cluster, "services": blocks}, indent=1)
+        create = 'rm -rf "$1"; mkdir "$1"; printf %s "$2" >"$1/$1.yaml"'
+        self.operator.run("n1", "sh", "-ec", create, "sh", name, text)
+        plan = ["ocf-aws", "plan", f"{name}/{name}.yaml", "--output", name]
+        done = self.operator.attempt("n1", *plan)
+        assert done.returncode in (0, 2), done.stdout
+        self.operator.copy_files(name, self.operator.desk, source="n1")
+
+    def write_as_release(self, commit: str, options: str, name: str = "web") -> None:
+        """Let `setup` of a release write its aws.sh."""
+        program = str(release.build(commit) / "build/bin/ocf-aws")
+        argv = [
+            f"--{key}={value}" for key, value in self._keys(name, f"{SERVICE} {options}").items()
+        ]
         self.operator.run("n1", "rm", "-rf", name)
         self.operator.run("n1", program, "setup", "--name", name, *argv)
         self.operator.copy_files(name, self.operator.desk, source="n1")
+
+    def set_stage(self, stage: str, name: str = "web") -> None:
+        """Give aws.sh the stage that `apply` or `remove` would, which need a cluster."""
+        edit = f"s/^stage=.*/stage={stage}/"
+        self.lab.exec(self.operator.desk, "sed", "-i", edit, f"{setup.HOME}/{name}/aws.sh")
+
+    def attempt(
+        self, *options: str, name: str = "web", env: Sequence[str] = ()
+    ) -> subprocess.CompletedProcess:
+        """Run aws.sh, which may fail, at the stage that its options need."""
+        later = "applied" if "--revoke" in options else "planned"
+        self.set_stage("removed" if "--remove" in options else later, name)
+        return self.operator.try_aws(name, "--verbose", *options, env=env)
+
+    def run_unchecked(self, *options: str, name: str = "web") -> str:
+        done = self.attempt(*options, name=name)
+        assert done.returncode == 0, done.stdout
+        return str(done.stdout)
 
     def read(self, file: str) -> str:
         return self.lab.exec(self.operator.desk, "cat", f"{setup.HOME}/{file}").stdout
@@ -89,7 +149,7 @@ class Account:
     def run(self, *options: str, name: str = "web") -> str:
         """Run aws.sh, which must make the calls and the changes of its plan, and no others."""
         before, earlier = self.state(), len(inventory.writes(self.lab))
-        output = self.operator.run_aws(name, *options)
+        output = self.run_unchecked(*options, name=name)
         calls = [call.lower() for call in inventory.writes(self.lab)[earlier:]]
         after = self.state()
         if {"--dry-run", "--terraform"} & set(options):
@@ -102,7 +162,7 @@ class Account:
 
     def refusal(self, *options: str, name: str = "web", env: Sequence[str] = ()) -> str:
         before = self.state(), inventory.writes(self.lab)
-        done = self.operator.try_aws(name, *options, env=env)
+        done = self.attempt(*options, name=name, env=env)
         assert done.returncode == 1, done.stdout
         assert (self.state(), inventory.writes(self.lab)) == before
         return str(done.stdout)

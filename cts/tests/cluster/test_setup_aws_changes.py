@@ -1,11 +1,10 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """aws.sh in the later life of a service: other options, a second service, a new node."""
 
-import json
 import re
 
 import pytest
-from harness import release
+from harness import aws_script, release
 from harness.aws_script import EVERYTHING, offered, opened, plan_of
 from harness.ec2 import Ec2
 from lab.state import REPOSITORY, until
@@ -21,9 +20,7 @@ def account(agents, worker_id):
 
 
 def matching(account, *texts):
-    """Return the keys of the entries of AWS's state that contain all texts."""
-    entries = account.state().items()
-    return [key for key, value in entries if all(text in key + json.dumps(value) for text in texts)]
+    return aws_script.matching(account.state(), *texts)
 
 
 def routes_to(account, node):
@@ -62,7 +59,7 @@ def test_former_options_work_until_they_are_revoked(account):
         ChangeBatch={"Changes": [{"Action": "CREATE", "ResourceRecordSet": record}]},
     )
     account.write(f"--ip {VIP} --check-port 8081")
-    assert {line[0] for line in plan_of(account.run()) if ":web:options" not in line} == {"+"}
+    assert {line[0] for line in plan_of(account.run()) if ":web:node" not in line} == {"+"}
     assert not routes_to(account, "n1")
     assert account.table("billing") in routes_to(account, "n2")
     assert matching(account, "policy ", "shop.corp.example")
@@ -130,7 +127,7 @@ def test_named_group_keeps_its_own_rules(account):
 def test_untagged_objects_are_spared(account):
     """Version 0.3.0 has tagged nothing. Only the routes go, and only if they are named."""
     first, way = account.state(), f"--ip {VIP} --transit-gateway {{hub}} --clients 10.2.0.0/16"
-    account.write(way, program=str(release.build(release.FOURTH) / "build/bin/ocf-aws"))
+    account.write_as_release(release.FOURTH, way)
     account.operator.run_aws("web")
     fail_over(account)
     untagged = account.state()
@@ -256,7 +253,7 @@ def test_cluster_is_removed_after_its_instances(account):
     account.run()
     for node in ("n1", "n2"):
         account.lab.terminate(node)
-    account.operator.run_aws("web", *EVERYTHING)
+    account.run_unchecked(*EVERYTHING)
     left = {key.split()[0] for key in matching(account, "ocf-aws-")}
     assert not left & {"role", "profile", "policy", "group"}
     assert not matching(account, f"{VIP}/32")

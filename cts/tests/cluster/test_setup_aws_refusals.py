@@ -48,7 +48,7 @@ def test_things_of_others_are_refused_together(account):
         f"{BILLING_PUBLIC_IP} is in use",
         "web.corp.example has a routing policy",
         "would fail the new health check",
-        "--role nobody",
+        "role nobody:",
     ):
         assert cause in said
     assert "(billing), which is no node; allocate another address" in said
@@ -268,8 +268,8 @@ def test_interface_of_a_managed_workload_is_seen(account, error):
     )["SecurityGroups"]
     account.write(f"--ip {VIP} --security-group {group['GroupId']}")
     done = dry_run_with_cli(account, hiding)
-    assert done.returncode == bool(error)
-    assert (error or f"also apply to {Ec2(account.lab).eni('billing')}") in done.stdout
+    assert done.returncode == 1
+    assert (error or f"also open these ports on {Ec2(account.lab).eni('billing')}") in done.stdout
 
 
 def test_nat_keeps_the_ports_of_the_cluster_closed(account, undo):
@@ -297,7 +297,7 @@ def test_shared_vpc_needs_a_role_of_its_owner(account, undo):
     account.lab.control.give(node_vpc(account), OWNER)
     undo(account.lab.control.give, node_vpc(account), None)
     account.write(f"--ip {VIP}")
-    assert "--role-arn" in account.refusal()
+    assert "as role-arn" in account.refusal()
     assert f"{OWNER}:route-table/" in account.read(f"web/policy-{OWNER}.json")
     role = f"arn:aws:iam::{OWNER}:role/routes"
     account.write(f"--ip {VIP} --role-arn {role}")

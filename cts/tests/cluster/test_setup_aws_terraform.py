@@ -7,8 +7,9 @@ micromamba create -p $PWD/build/tofu -c conda-forge opentofu terraform-provider-
 import re
 
 import pytest
+from harness import release
 from harness.audit import OWN_ROUTES
-from harness.aws_script import opened
+from harness.aws_script import matching, opened
 from harness.setup import HOME, served_by
 from lab.state import REPOSITORY
 from lab.topology import VIP
@@ -94,3 +95,33 @@ def test_change_keeps_old_routes_until_revoked_and_the_port_of_another_service(a
         assert f"{VIP}/32" not in state
         assert "in tcp/8080-8080 10.0.0.0/16" in state
         assert "in tcp/8081-8081 10.0.0.0/16" in state
+
+
+@pytest.mark.own_lab
+def test_form_of_0_4_0_becomes_that_of_a_file_and_loses_one_service(agents):
+    def applied(*options, name="web"):
+        account.run("--terraform", *options, name=name)
+        if name != "web":
+            account.operator.run("client", "sh", "-c", f"cp {name}/terraform/ocf-* web/terraform")
+        before = account.state()
+        tofu(account, "apply", "-auto-approve")
+        return [change for change in account.changes(before) if change[0] == "-"]
+
+    web, shop = f"--ip {VIP} --dns-name web2.corp.example", "--ip 10.1.0.11 --check-port 8081"
+    with opened("awstofu3", "neighbourhood", agents) as account:
+        account.write_as_release(release.FIFTH, web)
+        account.operator.run_aws("web", "--terraform")
+        initialize(account)
+        tofu(account, "apply", "-auto-approve")
+        account.write_file("web", {"shop": shop, "web": web})
+        assert applied() == []
+        (gone,) = applied("--revoke")
+        assert re.fullmatch(r"- policy \S+ \S+-web", gone)
+
+        account.write(shop, name="shop")
+        applied("--remove", name="shop")
+        state = account.state()
+        for text in (":shop:", "10.1.0.11", "tcp/8081"):
+            assert not matching(state, text)
+        assert matching(state, "policy ", "web2.corp.example", "ReplaceRoute")
+        assert matching(state, "route ", f"{VIP}/32")

@@ -38,7 +38,7 @@ def test_run_follows_its_plan_and_removal_restores_the_first_state(account):
 @pytest.mark.parametrize("way", ["regions"])  # test_setup_aws_refusals.py has the others
 def test_refusal_changes_nothing(account, way):
     account.write(f"{WAYS[way][1]} --role nobody")
-    assert "--role nobody" in account.refusal()
+    assert "role nobody:" in account.refusal()
 
 
 def calls_of(account, action, *options):
@@ -52,7 +52,7 @@ def calls_of(account, action, *options):
 def test_run_that_is_killed_after_each_change_comes_to_the_same_state(account):
     def stumble(*options):
         for _ in range(len(adding) + len(removing)):
-            done = account.operator.try_aws("web", *options, env=aws_cli.killed_after(1))
+            done = account.attempt(*options, env=aws_cli.killed_after(1))
             if "Changing:" not in done.stdout:
                 break
         assert "Nothing to do" in done.stdout
@@ -74,7 +74,7 @@ def test_half_of_a_run_can_be_removed(account):
     plan = account.run("--dry-run").splitlines()
     commands = [line.split()[2] for line in plan if line.startswith("      aws ")]
     for last in ("create-instance-profile", "create-security-group", "create-route"):
-        account.operator.try_aws("web", env=aws_cli.killed_after(commands.index(last) + 1))
+        account.attempt(env=aws_cli.killed_after(commands.index(last) + 1))
         assert account.state() != first
-        account.operator.run_aws("web", *EVERYTHING)
+        account.run_unchecked(*EVERYTHING)
         assert account.state() == first
