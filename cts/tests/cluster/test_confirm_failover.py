@@ -240,7 +240,7 @@ def test_region_lost_moves_when_the_ticket_is_granted(regions: Regions) -> None:
     assert f"leader: {SITES['tokyo']}" in run_in_tokyo(lab, LIST)
     node = CLUSTERS["tokyo"]
     assert ADDRESS not in planned_for_tomorrow(lab, node)
-    run_in_tokyo(lab, GIVE_UP)
+    run_in_tokyo(lab, GIVE_UP.replace("web-vip", "vip"))  # the recorded ids have no prefix
     lab.exec(node, "crm_resource", "--wait")
     until(lambda: leader(lab, "tokyo") == SITES["osaka"], SETTLE_S, "Tokyo's site to know Osaka's")
     regions.osaka.wait_everywhere(heir)

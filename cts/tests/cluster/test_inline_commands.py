@@ -101,7 +101,7 @@ change resource create server ocf:heartbeat:anything binfile=/usr/bin/python3 \\
     cmdline_options="{SERVICE} {SERVICE_PORT}" --group db
 change constraint location db prefers n1=50
 change resource create probe ocf:aws:nlb-health-probe port=3999
-for name in web name; do change resource create $name ocf:pacemaker:Dummy; done
+for name in web web-name; do change resource create $name ocf:pacemaker:Dummy; done
 change resource create database ocf:pacemaker:Stateful promotable db-clone
 change stonith create fence fence_ec2_instance --disabled
 pcs cluster cib-push /tmp/cib.xml scope=configuration --wait

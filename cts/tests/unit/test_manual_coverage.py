@@ -9,7 +9,7 @@ from lab.state import REPOSITORY
 
 TESTS = REPOSITORY / "cts" / "tests"
 # A block has no heading, even if a line of it begins with "#".
-HEADING_OR_BLOCK = re.compile(r"^#+ ([^\n]+)$|^ *```\n.*?^ *```$", re.DOTALL | re.MULTILINE)
+HEADING_OR_BLOCK = re.compile(r"^#+ ([^\n]+)$|^ *```(\w*)\n.*?^ *```$", re.DOTALL | re.MULTILINE)
 
 # Sections whose commands no test reads, with the reason.
 NOT_READ = {
@@ -52,7 +52,7 @@ def sections_with_commands(page: Path) -> list[str]:
     for match in HEADING_OR_BLOCK.finditer(page.read_text()):
         if match[1]:
             heading = match[1]
-        else:
+        elif not match[2]:
             found.append(heading)
     return found
 

@@ -57,6 +57,11 @@ def facts(text: str, node_count: int) -> dict[str, str]:
     return known
 
 
+def options(line: str, node_count: int) -> list[str]:
+    known = facts(line, node_count).items()
+    return [f"--{key}" if value == "true" else f"--{key}={value}" for key, value in known]
+
+
 def ocf_aws(directory: Path, *words: str, status: int = 0, locale: str = "C") -> str:
     result = subprocess.run(
         [BUILD / "bin" / "ocf-aws", *words],
@@ -80,12 +85,10 @@ def assert_planned(file: Path) -> None:
     ("line", "node_count"), [(line, count) for line in LINES for count in node_counts(line)]
 )
 def test_command_line_is_accepted(line: str, node_count: int, tmp_path: Path) -> None:
-    known = facts(line, node_count)
-    more = [f"--{key}" if value == "true" else f"--{key}={value}" for key, value in known.items()]
     if "--service" not in line:  # it changes the service of the first example
         first = LINE.search((DOCS / "set-up/service.md").read_text())[1]
-        ocf_aws(tmp_path, "setup", *shlex.split(first), *more)
-    ocf_aws(tmp_path, "setup", *shlex.split(line), *more)
+        ocf_aws(tmp_path, "setup", *shlex.split(first), *options(first, node_count))
+    ocf_aws(tmp_path, "setup", *shlex.split(line), *options(line, node_count))
     (file,) = tmp_path.glob("*.yaml")
     assert_planned(file)
 
