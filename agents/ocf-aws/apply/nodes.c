@@ -162,30 +162,36 @@ failure_of(const struct planned *p, const struct job *job)
 
 /* --- secrets --- */
 
-static const char *
-give_secret(const struct nodes *n, const struct system *s, struct planned *p, const char *name)
+const char *
+nodes_read_secret(const struct nodes *n, const struct design *d, const char **secret)
 {
-    const bool comes_from_elsewhere = p->design->v.replica && is_same(name, "password");
-    const char *text =
-        comes_from_elsewhere && n->secret_file != nullptr ? pool_read(n->secret_file) : "";
+    const char *text = n->secret_file != nullptr ? pool_read(n->secret_file) : *secret;
 
     if (text == nullptr) {
-        return PROBLEM(s->t, "cannot read %s: %s", "%s を読み取れません: %s", n->secret_file,
+        return PROBLEM(d->t, "cannot read %s: %s", "%s を読み取れません: %s", n->secret_file,
                        strerror(errno));
     }
-    text = or_else(text_trim(pool_keep(strdup(text))), map_get(p->secrets, name));
-    if (comes_from_elsewhere && (!is_set(text) || !text_is_word(text))) {
-        return PROBLEM(
-            s->t,
-            "%s needs the password of the other region; copy /etc/ocf-aws/postgresql.password from "
-            "one of its nodes, and give --secret=FILE",
-            "%s には、もう一方のリージョンのパスワードが必要です。そのノードから "
-            "/etc/ocf-aws/postgresql.password をコピーし、--secret=FILE で指定してください",
-            p->design->name);
+    *secret = text_trim(pool_keep(strdup(text)));
+    if (is_set(*secret) && text_is_printable(*secret)) {
+        return nullptr;
     }
+    return PROBLEM(d->t,
+                   "%s needs the password of the other region; copy "
+                   "/etc/ocf-aws/postgresql.password from one of its nodes, and give --secret=FILE",
+                   "%s には、もう一方のリージョンのパスワードが必要です。そのノードから "
+                   "/etc/ocf-aws/postgresql.password をコピーし、--secret=FILE で指定してください",
+                   d->name);
+}
+
+static const char *
+give_secret(const struct nodes *n, struct planned *p, const char *name)
+{
+    const char *secret = map_get(p->secrets, name);
+
+    PASS_PROBLEM(p->design->v.replica ? nodes_read_secret(n, p->design, &secret) : nullptr);
     /* A new secret would not be the one that an installed service has. */
-    if (is_set(text) || p->old == nullptr) {
-        map_set(&p->secrets, name, or_else(text, letter_random()));
+    if (is_set(secret) || p->old == nullptr) {
+        map_set(&p->secrets, name, or_else(secret, letter_random()));
     }
     return nullptr;
 }
@@ -212,7 +218,7 @@ gather_secrets(struct nodes *n, const struct system *s, struct planned *p)
         }
     }
     EACH (name, p->design->secrets) {
-        PASS_PROBLEM(give_secret(n, s, p, *name));
+        PASS_PROBLEM(give_secret(n, p, *name));
     }
     return nullptr;
 }
@@ -255,9 +261,8 @@ is_prepared(const struct planned *p)
     return true;
 }
 
-/* Look with the visits that the services have for a script. */
-static const char *
-look_with(struct nodes *n, struct system *s, const char *script)
+const char *
+nodes_look_with(struct nodes *n, struct system *s, const char *script)
 {
     struct jobs jobs = {};
     struct list refusals = {};
@@ -322,6 +327,22 @@ plan_visits(const struct nodes *n, const struct system *s, struct planned *p)
     }
 }
 
+/* A node that has taken the name of a lost one has another instance, which AWS must get to know. */
+static bool
+has_replaced_node(const struct planned *p)
+{
+    size_t n_prepared = 0;
+    size_t n_bare = 0;
+
+    EACH (visit, p->visits) {
+        if (is_same(visit->script, "node")) {
+            n_prepared += visit->lines.n == 0;
+            n_bare += visit->lines.n > 1;
+        }
+    }
+    return n_prepared > 0 && n_bare > 0;
+}
+
 const char *
 nodes_look(struct nodes *n, struct system *s)
 {
@@ -329,9 +350,12 @@ nodes_look(struct nodes *n, struct system *s)
         PASS_PROBLEM(s->is_removal ? nullptr : gather_secrets(n, s, p));
         plan_visits(n, s, p);
     }
-    PASS_PROBLEM(look_with(n, s, "node"));
-    PASS_PROBLEM(look_with(n, s, "data"));
-    return look_with(n, s, "started");
+    PASS_PROBLEM(nodes_look_with(n, s, "node"));
+    EACH (p, s->services) {
+        p->changes_aws = p->changes_aws || has_replaced_node(p);
+    }
+    PASS_PROBLEM(nodes_look_with(n, s, "data"));
+    return nodes_look_with(n, s, "started");
 }
 
 /* --- acting --- */

@@ -22,6 +22,12 @@ const char *nodes_check_absent(const struct nodes *n, struct system *s);
 /*! \brief Have the nodes look, and add their changes to the plan. Returns their refusals. */
 const char *nodes_look(struct nodes *n, struct system *s);
 
+/*! \brief The same for the visits that the services have for one script. */
+const char *nodes_look_with(struct nodes *n, struct system *s, const char *script);
+
+/*! \brief Replace \p secret by the file of --secret, if there is one. It must not be empty then. */
+const char *nodes_read_secret(const struct nodes *n, const struct design *d, const char **secret);
+
 /*! \brief Have the nodes make the changes that they have named for one script, and no others. */
 const char *nodes_act(struct nodes *n, const struct system *s, const char *script);
 

@@ -6,14 +6,15 @@
 
 /* The commands in the order of the help. X(NAME) stands for the row command_NAME. */
 #define EACH_COMMAND(X)                                                                            \
+    X(status)                                                                                      \
+    X(check)                                                                                       \
     X(plan)                                                                                        \
     X(apply)                                                                                       \
     X(export)                                                                                      \
     X(remove)                                                                                      \
+    X(rotate)                                                                                      \
     X(schema)                                                                                      \
     X(node_job)                                                                                    \
-    X(status)                                                                                      \
-    X(check)                                                                                       \
     X(is_active)                                                                                   \
     X(switchover)                                                                                  \
     X(drain)                                                                                       \

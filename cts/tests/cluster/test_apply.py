@@ -113,7 +113,7 @@ def test_repeated_message_makes_no_node_act(operator):
     """The job of a real apply is sent again, to a worker that is called with the same session."""
     lab, (first, second) = operator.lab, operator.nodes
     file = "/etc/apt/apt.conf.d/52ocf-aws-front"
-    spy = f'#!/bin/sh\necho "$*" >>/srv/sent\nPATH=${{PATH#*:}} exec attrd_updater "$@"'
+    spy = '#!/bin/sh\necho "$*" >>/srv/sent\nPATH=${PATH#*:} exec attrd_updater "$@"'
     install = 'mkdir -p /srv/spy; echo "$0" >/srv/spy/attrd_updater; chmod 755 /srv/spy/*'
     lab.exec(first, "sh", "-ec", install, spy)
     lab.exec(second, "rm", file)
@@ -177,6 +177,19 @@ def test_changes_by_hand_are_exported_or_reset(operator):
     assert 'name="owner"' in configuration(operator)
 
 
+def test_password_is_replaced_while_the_database_serves(operator):
+    """The failover of the next test needs the new password on both nodes."""
+    lab, file = operator.lab, "/etc/ocf-aws/postgresql.password"
+    old = lab.exec(operator.nodes[0], "cat", file).stdout
+    with upgrading.undisturbed(lab):
+        said = operator.run(operator.nodes[1], "ocf-aws", "rotate", "erpdb", "--yes")
+    (new,) = {lab.exec(node, "cat", file).stdout for node in operator.nodes}
+    assert new != old
+    assert new.strip() not in said
+    operator.wait_well()
+    assert operator.plan(NAME).returncode == SAME
+
+
 def test_all_tiers_fail_over_under_a_writer(operator):
     lab = operator.lab
     insert, read = setup.create_table(operator, "erpdb-address", DATABASE)
@@ -184,7 +197,9 @@ def test_all_tiers_fail_over_under_a_writer(operator):
     active = operator.active("erpdb-address")
     with subprocess.Popen(lab.command("client", "sh", "-c", loop), stderr=subprocess.DEVNULL):
         try:
-            until(lambda: setup.succeeds(lab, f"sed -n 3p {setup.ACKNOWLEDGED} | grep ."), 60, "rows")
+            until(
+                lambda: setup.succeeds(lab, f"sed -n 3p {setup.ACKNOWLEDGED} | grep ."), 60, "rows"
+            )
             lab.kill(active)
             until(lambda: setup.succeeds(lab, setup.write(insert)), 240, "a commit elsewhere", 1)
         finally:

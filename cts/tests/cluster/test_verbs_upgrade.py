@@ -34,37 +34,67 @@ def upgrade(operator):
     assert processes(operator) == before
 
 
-def test_each_verb_after_an_upgrade(agents):
+@pytest.fixture
+def drawn():
+    return setup.draw()
+
+
+@pytest.fixture
+def operator(agents, drawn):
     released = release.build(release.ALL[-1]) / "build"
-    drawn = setup.draw()
     with verbs.formed("verbsupgrade", drawn, agents=agents) as operator:
-        lab = operator.lab
         for node in operator.nodes:
-            release.cover(lab, node, released)
-        former = ReleasedOperator(lab)
+            release.cover(operator.lab, node, released)
+        former = ReleasedOperator(operator.lab)
         OWN.protect(former)
         options = f"--service postgresql --data replication --ip {drawn.ip} --clients {CLIENTS}"
         former.protect("db", *options.split())
-        write, read = setup.create_table(operator, "db-vip", drawn.ip)
-        with verbs.writing(lab, f"curl -sf -m 2 {OWN.url} && {write}"):
-            upgrade(operator)
-            for name in ("shop", "db"):
-                operator.switch_over(name, 1)
-            active, standby = operator.roles("db")
-            for node in (standby, active):
-                operator.verb(node, "repair", "db", "--yes")
-            operator.verb(standby, "rejoin", "db")
-            operator.verb(standby, "discard", "db", "--yes")
-            assert "already" in operator.verb(standby, "resume", "db", code=verbs.REFUSED)
-            operator.patch_all(operator.reboot)
-            operator.shut_down_and_start()
-            operator.run(active, "pcs", "resource", "update", "health", "notify_command=/bin/true")
-            operator.verb(active, "notify", "--test")
-            until(
-                lambda: "ocf-aws drain" in operator.verb(standby, "history"), 60, "the history", 2
-            )
-            operator.attempt(active, "ocf-aws", "check")
-            for name, service in status.ask(lab, active).services.items():
-                assert service["failover"] == "yes", name
-        assert setup.lost_writes(lab, "client", read) == set()
-        assert switched(lab, "StopInstances", 0) == []
+        yield operator
+
+
+def test_exported_file_restarts_nothing(operator):
+    first = operator.nodes[0]
+    for by_hand in (
+        "pcs resource update shop-service op start timeout=360s",
+        "pcs resource meta db migration-threshold=5",
+        "pcs constraint order start db-address then start shop-service id=by-hand",
+    ):
+        operator.run(first, *by_hand.split())
+    upgrade(operator)
+    exported = operator.run(first, "ocf-aws", "export")
+    assert "start-timeout: 360s" in exported
+    assert "migration-threshold: 5" in exported
+    assert "#   rsc_order by-hand" in exported
+    operator.write_file("all", exported)
+    planned = operator.plan("all")
+    assert planned.returncode != setup.REFUSED
+    assert "This interrupts" not in planned.stdout
+    with upgrading.undisturbed(operator.lab):
+        operator.apply("all")
+    assert operator.plan("all").returncode == setup.SAME
+    assert 'id="by-hand"' in operator.section("constraints")
+
+
+def test_each_verb_after_an_upgrade(operator, drawn):
+    lab = operator.lab
+    write, read = setup.create_table(operator, "db-vip", drawn.ip)
+    with verbs.writing(lab, f"curl -sf -m 2 {OWN.url} && {write}"):
+        upgrade(operator)
+        for name in ("shop", "db"):
+            operator.switch_over(name, 1)
+        active, standby = operator.roles("db")
+        for node in (standby, active):
+            operator.verb(node, "repair", "db", "--yes")
+        operator.verb(standby, "rejoin", "db")
+        operator.verb(standby, "discard", "db", "--yes")
+        assert "already" in operator.verb(standby, "resume", "db", code=verbs.REFUSED)
+        operator.patch_all(operator.reboot)
+        operator.shut_down_and_start()
+        operator.run(active, "pcs", "resource", "update", "health", "notify_command=/bin/true")
+        operator.verb(active, "notify", "--test")
+        until(lambda: "ocf-aws drain" in operator.verb(standby, "history"), 60, "the history", 2)
+        operator.attempt(active, "ocf-aws", "check")
+        for name, service in status.ask(lab, active).services.items():
+            assert service["failover"] == "yes", name
+    assert setup.lost_writes(lab, "client", read) == set()
+    assert switched(lab, "StopInstances", 0) == []
