@@ -30,6 +30,13 @@ NOT_READ = {
         "A mirrored disk over VPC peering",
     ): "test_setup_pages.py has it",
     ("docs/operate/disaster-recovery.md", "PostgreSQL on four nodes"): "test_setup_pages.py has it",
+    (
+        "docs/operate/operations.md",
+        "Patching and upgrading a node",
+    ): "test_operations_page.py runs it",
+    ("docs/operate/operations.md", "Releasing an application"): "test_operations_page.py runs it",
+    ("docs/operate/operations.md", "A preferred node"): "test_verbs.py runs it",
+    ("docs/set-up/aws-script.md", "Changing and removing"): "names the order of the steps",
     ("docs/operate/monitoring.md", "The agent"): "needs the CloudWatch agent",
     ("docs/set-up/install.md", "RHEL 9 and 10"): "needs that system",
     ("docs/set-up/install.md", "SLES 15 SP6"): "needs that system",
