@@ -9,7 +9,8 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from harness import ready_configurations, release, services, setup, verbs, web_group
+from harness import release, services, setup, verbs, web_group
+from harness.agent_runner import BUILD
 from harness.lab_names import lab_name
 from harness.package import INSTALLED, PACKAGES, as_build
 from harness.service_watch import PATIENT_S, SETTLE_S, Watch
@@ -139,7 +140,7 @@ def test_installed_programs_set_up_a_cluster_that_fails_over(source, request, tm
         services.nginx(lab)
         operator = verbs.Verbs(lab)
         service = f"--service nginx --nginx-config /srv/nginx.conf --port {WEB_PORT}"
-        operator.protect(drawn.name, "pcs", *service.split(), "--ip", drawn.ip)
+        operator.protect(drawn.name, *service.split(), "--ip", drawn.ip)
         active, standby = operator.roles(drawn.name)
         operator.verb(active, "switchover", drawn.name)
         assert operator.roles(drawn.name) == [standby, active]
@@ -147,13 +148,8 @@ def test_installed_programs_set_up_a_cluster_that_fails_over(source, request, tm
 
 
 def test_all_examples_and_pages_are_installed(root: Path) -> None:
-    """The parts are built into ocf-aws, and the build adds the ready files to xml/scenarios."""
-    sources = {*REPOSITORY.glob("xml/*/**/*"), *REPOSITORY.glob("docs/**/*")}
-    sources -= {*REPOSITORY.glob("xml/parts/**/*")}
-    places = {file: file.relative_to(REPOSITORY) for file in sources}
-    places |= {file: Path("xml/scenarios", file.name) for file in ready_configurations.files("*")}
-    for file, place in places.items():
-        installed = root / PAGES / place
+    for file in {*REPOSITORY.glob("xml/*/**/*"), *REPOSITORY.glob("docs/**/*")}:
+        installed = root / PAGES / file.relative_to(REPOSITORY)
         assert installed.exists(), file
         assert installed.stat().st_mode & 0o100 == file.stat().st_mode & 0o100, file
 
@@ -195,6 +191,14 @@ def test_command_is_installed_with_its_pages_and_completion(root: Path, rpm_root
             "usr/share/man/ja/man1/ocf-aws.1",
             "usr/share/bash-completion/completions/ocf-aws",
         }
+
+
+def test_steps_and_the_text_of_the_aws_script_are_installed(root: Path, rpm_root: Path) -> None:
+    for installed in (root, rpm_root):
+        programs = installed / "usr/libexec/ocf-aws"
+        assert files(programs / "steps") == files(REPOSITORY / "agents/steps")
+        assert os.access(programs / "steps/run", os.X_OK)
+        assert (programs / "aws.sh").read_bytes() == (BUILD / "libexec/aws.sh").read_bytes()
 
 
 def test_links_between_installed_pages_work(root: Path) -> None:
