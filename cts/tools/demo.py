@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The demo: an operator sets a service up and switches it over; then its node loses its power.
+"""The demo: an operator applies the file of a service and switches it over; then its node dies.
 
 A client sends requests all the time. The exit code is 0 only if the right node served it after each
 step, and the history has both. The report and a picture are written to build/demo.
@@ -29,8 +29,16 @@ from tools.demo_report import NAME, ROUTE, SERVICE_RESOURCE, VIP_RESOURCE, Step,
 
 URL = f"http://{VIP}:{SERVICE_PORT}/"
 PROGRAM = "/srv/web.py"
-OPTIONS = f"--service scripts --start 'python3 {PROGRAM} {SERVICE_PORT} &' --stop true"
-OPTIONS += f" --check-port {SERVICE_PORT} --ip {VIP}"
+FILE = f"{NAME}.yaml"
+DEFINITION = f"""\
+services:
+  {NAME}:
+    service: scripts
+    start: python3 {PROGRAM} {SERVICE_PORT} &
+    stop: "true"
+    check-port: {SERVICE_PORT}
+    ip: {VIP}
+"""
 ANSWER_TIMEOUT_S = 90
 SCREEN_LINES = 40
 # The number of consecutive answers after which the client counts as served.
@@ -49,7 +57,7 @@ class Presenter(setup.Operator):
         if len(lines) > SCREEN_LINES and done.returncode == 0:
             lines[3:-1] = [f"... {len(lines[3:-1])} more lines"]
         print(*lines, sep="\n", flush=True)
-        if done.returncode != 0:
+        if done.returncode != (setup.DIFFERS if "plan" in argv else 0):
             raise LabError(f"that command has ended with {done.returncode}")
         return done
 
@@ -63,6 +71,20 @@ def new_cluster(name: str, agents: Path, logs: Path) -> Iterator[Lab]:
         setup.form_all(lab)
         setup.wait_formed(lab)
         yield lab
+
+
+def set_up(operator: Presenter) -> None:
+    """Install the service on the nodes, and go from its file to a cluster without problems."""
+    lab, first = operator.lab, operator.nodes[0]
+    for node in operator.nodes:
+        lab.exec(node, "cp", str(services.SERVICE), PROGRAM)
+    lab.exec(first, "sh", "-c", 'printf %s "$0" >"$1"', DEFINITION, f"{setup.HOME}/{FILE}")
+    operator.run(first, "cat", FILE)
+    operator.attempt(first, "ocf-aws", "plan", FILE)
+    operator.copy_files("aws.sh", operator.desk, source=first)
+    operator.run(operator.desk, *operator.as_administrator(), "sh", "aws.sh")
+    operator.run(first, "ocf-aws", "apply", "--yes", FILE)
+    operator.wait_well()
 
 
 def wait_served(record: Path, by: str, since: float) -> list[Request]:
@@ -120,9 +142,7 @@ def run(lab: Lab, record: Path) -> list[Step]:
         say(f"{active} loses its power; AWS still reports it as running")
         lab.kill(active)
 
-    for node in operator.nodes:
-        lab.exec(node, "cp", str(services.SERVICE), PROGRAM)
-    operator.protect(NAME, "pcs", *shlex.split(OPTIONS))
+    set_up(operator)
     operator.run(first, "ocf-aws", "status")
     with lab.asking(URL, record):
         say(f"a client in another subnet sends requests to {URL} all the time")
