@@ -35,10 +35,17 @@ _ocf_aws() {
     fi
     # Bash splits --from=FILE into three words.
     [[ $previous != = ]] || previous=${COMP_WORDS[COMP_CWORD - 2]}
-    if [[ $previous == --from || $previous == --secret ]]; then
+    case $previous in
+    --from | --secret)
         compopt -o default 2>/dev/null
         return 0
-    fi
+        ;;
+    --output)
+        compopt -o dirnames 2>/dev/null
+        return 0
+        ;;
+    --timeout) return 0 ;;
+    esac
     for word in "${COMP_WORDS[@]:1:COMP_CWORD-1}"; do
         if [[ $word != -* && $word != = && $before != --from && $before != = ]]; then
             argument=${command:+$word}
@@ -57,6 +64,11 @@ _ocf_aws() {
         words=$(awk '/^  [a-z]/ && $1 != "setup" && $1 != "watchdog" { print $1 }' <<<"$help")
         # No option may come before these.
         [[ $COMP_CWORD -gt 1 ]] || words+=' setup watchdog'
+        ;;
+    plan:* | apply:*)
+        compopt -o filenames 2>/dev/null
+        mapfile -t COMPREPLY < <(compgen -o plusdirs -f -X '!*.y*ml' -- "$current")
+        return 0
         ;;
     explain:*) [[ -n $argument ]] || words=$("${1/#\~\//$HOME/}" explain 2>/dev/null | cut -d ' ' -f 1) ;;
     esac

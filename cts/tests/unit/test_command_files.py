@@ -4,7 +4,7 @@
 import json
 import re
 import subprocess
-import xml.etree.ElementTree as ET
+from pathlib import Path
 
 import pytest
 from harness.agent_runner import BUILD
@@ -79,9 +79,22 @@ def test_completion_has_all_commands_and_options() -> None:
 
 
 def test_completion_has_all_options_of_setup() -> None:
-    parts = [ET.parse(path) for path in (REPOSITORY / "xml" / "parts").glob("*.xml")]
-    names = {option.get("name") for part in parts for option in part.iter("option")}
-    assert completions("setup", "-") == {f"--{name.replace('_', '-')}" for name in names | {"help"}}
+    sections = json.loads(output(PROGRAM, "schema"))["properties"]
+    names = {*sections["cluster"]["properties"]}
+    names |= {*sections["services"]["additionalProperties"]["properties"]} - {"resources"}
+    names |= {"name", "without", "output", "set", "help"}
+    assert completions("setup", "-") == {f"--{name}" for name in names}
+
+
+@pytest.mark.parametrize("command", ["plan", "apply"])
+def test_completion_offers_yaml_files_and_directories(command: str, tmp_path: Path) -> None:
+    for name in ("db.yaml", "web.yml", "aws.sh"):
+        (tmp_path / name).touch()
+    (tmp_path / "staging").mkdir()
+    expected = {str(tmp_path / name) for name in ("db.yaml", "web.yml", "staging")}
+    assert completions(command, f"{tmp_path}/") == expected
+    assert completions(command, "first.yaml", f"{tmp_path}/") == expected
+    assert completions(command, "--output", f"{tmp_path}/") == set()
 
 
 @pytest.mark.parametrize(
@@ -95,6 +108,9 @@ def test_completion_has_all_options_of_setup() -> None:
         (["setup", "--service", "sy"], {"systemd:"}),
         (["setup", "--fencing", "=", "ec2"], {"ec2", "ec2+watchdog"}),
         (["setup", "--name", ""], set()),
+        (["apply", "--y"], {"--yes"}),
+        (["plan", "--y"], set()),
+        (["is-"], {"is-active"}),
         (["check", "--r"], {"--repaired"}),
         (["status", "--r"], set()),
         (["status", "--from", ""], set()),
