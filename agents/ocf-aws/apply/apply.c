@@ -241,6 +241,6 @@ const struct command command_apply = {
     .argument = {"FILE...", "ファイル..."},
     .summary = {"prepare all nodes, and give the cluster the services of the files",
                 "全ノードを準備し、ファイルのサービスをクラスターに反映する"},
-    .options = TAKES(YES) | TAKES(TIMEOUT) | TAKES(OUTPUT) | TAKES(SECRET),
+    .options = TAKES(VERBOSE) | TAKES(YES) | TAKES(TIMEOUT) | TAKES(OUTPUT) | TAKES(SECRET),
     .changes = true,
     .run = run};

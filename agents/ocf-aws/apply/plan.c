@@ -120,7 +120,7 @@ const struct command command_plan = {
     .argument = {"FILE...", "ファイル..."},
     .summary = {"show what apply would change, and write aws.sh",
                 "apply による変更内容を表示し、aws.sh を作成する"},
-    .options = TAKES(OUTPUT) | TAKES(SECRET),
+    .options = TAKES(VERBOSE) | TAKES(OUTPUT) | TAKES(SECRET),
     .statuses = {"0 no differences, 2 differences, 1 refused, 3 wrong call or file.",
                  "0 差分なし、2 差分あり、1 拒否、3 呼び出しまたはファイルの誤り"},
     .changes = true,

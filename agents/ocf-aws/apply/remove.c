@@ -141,6 +141,6 @@ const struct command command_remove = {
     .argument = {"SERVICE", "サービス"},
     .summary = {"stop a service, and take it out of the cluster; its data stays",
                 "サービスを停止してクラスターから削除する (データは残る)"},
-    .options = TAKES(YES) | TAKES(DRY_RUN) | TAKES(TIMEOUT) | TAKES(OUTPUT),
+    .options = TAKES(VERBOSE) | TAKES(YES) | TAKES(DRY_RUN) | TAKES(TIMEOUT) | TAKES(OUTPUT),
     .changes = true,
     .run = run};
