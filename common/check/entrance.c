@@ -71,7 +71,7 @@ port_of_url(const char *url)
     return text_begins_with(url, "https:") ? HTTPS_PORT : HTTP_PORT;
 }
 
-/* `ocf-aws setup` records the port in a property. */
+/* `ocf-aws apply` records the port in a property. */
 static const char *
 declared_port(const struct cib *c, const struct xml_node *top)
 {

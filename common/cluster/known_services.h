@@ -4,7 +4,7 @@
 
 #include "cluster/cib.h"
 
-/* The units, users and data of common services, for `ocf-aws setup` and for the checks. */
+/* The units, users and data of common services, for `ocf-aws apply` and for the checks. */
 
 constexpr int KNOWN_AGENTS_MAX = 2;
 constexpr int KNOWN_UNITS_MAX = 4;
@@ -25,7 +25,7 @@ struct known_data {
 
 /* Each array ends with a zeroed item. Members that do not apply are zeroed, too. */
 struct known_service {
-    const char *name;                         /* the value of `ocf-aws setup --service` */
+    const char *name;                         /* the value of the key `service` */
     const char *agents[KNOWN_AGENTS_MAX + 1]; /* the types of its resources */
     const char *start; /* for generic-service: the beginning of the parameter `start` */
     /* Shell patterns for the units of all distributions, without ".service". */

@@ -143,10 +143,10 @@ run_notify(struct terminal *t, const struct call *call)
     if (!notify_is_configured(&s.cib)) {
         return FAIL(
             t, STATUS_WARNING,
-            "the cluster has no receiver; give --notify-topic or --notify-command to ocf-aws "
-            "setup, or see docs/operate/notifications.md",
-            "通知先がありません。ocf-aws setup で --notify-topic か --notify-command "
-            "を指定するか、docs/ja/operate/notifications.md を参照してください");
+            "the cluster has no receiver; apply a file with notify-topic or notify-command, "
+            "or see docs/operate/notifications.md",
+            "通知先がありません。notify-topic か notify-command を指定したファイルを apply "
+            "するか、docs/ja/operate/notifications.md を参照してください");
     }
     is_well = s.members[0] != nullptr;
     for (enum receiver r = 0; r < N_RECEIVERS; r++) {

@@ -5,7 +5,7 @@
 #include "operate/operation.h"
 #include "verdict/outdated.h"
 
-/*! \brief Give a disk and its check what xml/parts/41-data-nodes.xml gives new ones. */
+/*! \brief Give a disk and its check what design/part_placement.c gives new ones. */
 enum status disk_confine(struct operation *op, const struct outdated *x,
                          struct xml_document *patch);
 

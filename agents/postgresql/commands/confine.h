@@ -7,7 +7,7 @@
 /*!
  * \brief Keep a clone of an earlier version on the nodes that have the data
  *
- * xml/parts/41-data-nodes.xml gives a new clone the same.
+ * agents/ocf-aws/design/part_placement.c gives a new clone the same.
  */
 void confine(struct host *h, const char *clone);
 

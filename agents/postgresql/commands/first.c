@@ -207,7 +207,7 @@ require_all_copies(struct host *h)
         }
     }
     if (missing[0] != '\0') {
-        FAIL_PLAIN("The database has not been copied to %s. Run node.sh there.", missing);
+        FAIL_PLAIN("The database has not been copied to %s. Run ocf-aws apply again.", missing);
     }
 }
 
@@ -220,7 +220,7 @@ check_hand_over(struct host *h)
         FAIL_PLAIN("hand-over is for the first node, %s. Run it there.", h->node.names[0]);
     }
     if (directory_is_empty(h->data)) {
-        FAIL_PLAIN("There is no database in %s. Run node.sh on each node.", h->data);
+        FAIL_PLAIN("There is no database in %s. Run ocf-aws apply again.", h->data);
     }
     first_require_prepared(h);
 }

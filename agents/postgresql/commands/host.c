@@ -180,8 +180,9 @@ host_read_settings(struct host *h, const char *path)
              "このノードはまだ " FORMER_SCRIPT
              " を使っています。次を実行してください: ocf-aws upgrade");
     } else {
-        FAIL("There is no %s. Run the node.sh that ocf-aws setup writes.",
-             "%s がありません。ocf-aws setup が生成する node.sh を実行してください。", path);
+        FAIL("There is no %s. Run ocf-aws apply with the file of the database.",
+             "%s がありません。データベースの定義ファイルで ocf-aws apply を実行してください。",
+             path);
     }
 }
 

@@ -12,7 +12,7 @@ void command_prepare(struct host *h, const char *const arguments[]);
  * \brief plan SETTINGS PASSWORD_FILE prints a line for each change of prepare, and makes its
  * refusals
  *
- * The scripts of `ocf-aws setup` ask this before their first change. It changes nothing.
+ * The steps of `ocf-aws apply` ask this before their first change. It changes nothing.
  */
 void command_plan(struct host *h, const char *const arguments[]);
 

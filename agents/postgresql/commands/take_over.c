@@ -449,10 +449,10 @@ command_begin(struct host *h, const char *const[])
         return;
     }
     regions_require_first(h, leads_elsewhere(h),
-                          TEXT("Remove the service here, and run ocf-aws setup with --replica. To "
+                          TEXT("Remove the service here, and apply it with the key replica. To "
                                "give the clients to the new database all the same, run: %s",
-                               "こちらのサービスを削除し、ocf-aws setup を --replica "
-                               "付きで実行してください。それでも新しいデータベースにクライアントを"
+                               "こちらのサービスを削除し、キー replica を指定して "
+                               "apply してください。それでも新しいデータベースにクライアントを"
                                "向ける場合は、次を実行します: %s",
                                FORCING));
     take_over(h,

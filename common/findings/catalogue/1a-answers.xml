@@ -20,8 +20,8 @@
   <finding id="service-refuses" scope="resource" severity="error" clients="lost">
     <cause>{active} refuses connections from {from} to {place}</cause>
     <cause-ja>{active} が {from} から {place} への接続を拒否しています</cause-ja>
-    <remedy>let the service listen on that address and port (ss -ltn on {active}), or remove the firewall rule that resets them; if clients use another port, give it by ocf-aws setup --port or the meta attribute aws-service-port</remedy>
-    <remedy-ja>サービスがそのアドレスとポートで待ち受けるようにする ({active} で ss -ltn)。または接続をリセットするファイアウォールのルールを削除する。クライアントが別のポートを使う場合は、ocf-aws setup --port かメタ属性 aws-service-port で指定する</remedy-ja>
+    <remedy>let the service listen on that address and port (ss -ltn on {active}), or remove the firewall rule that resets them; if clients use another port, give it by the key port in the service's file, or by the meta attribute aws-service-port</remedy>
+    <remedy-ja>サービスがそのアドレスとポートで待ち受けるようにする ({active} で ss -ltn)。または接続をリセットするファイアウォールのルールを削除する。クライアントが別のポートを使う場合は、定義ファイルのキー port かメタ属性 aws-service-port で指定する</remedy-ja>
     <page>operate/monitoring.md#what-served-means</page>
   </finding>
   <finding id="service-listens-locally" scope="resource" severity="error" clients="lost">
@@ -62,8 +62,8 @@
   <finding id="path-never-open" scope="resource" severity="note">
     <cause>{from} has never reached {place}, so it cannot see whether clients are served</cause>
     <cause-ja>{from} は {place} に一度も到達していないため、クライアントが利用できるかを観測できません</cause-ja>
-    <remedy>admit the nodes to this port in the security groups and firewalls, as the aws.sh of a new run of ocf-aws setup does; for a name with an AAAA record, let the service listen on IPv6 too; until then, test from a client</remedy>
-    <remedy-ja>セキュリティグループとファイアウォールで、ノードからこのポートへの通信を許可する (ocf-aws setup を再実行して作成した aws.sh でも許可される)。AAAA レコードのある名前では、サービスを IPv6 でも待ち受けさせる。それまではクライアントから確認する</remedy-ja>
+    <remedy>admit the nodes to this port in the security groups and firewalls, as the aws.sh of ocf-aws plan FILE --output . does; for a name with an AAAA record, let the service listen on IPv6 too; until then, test from a client</remedy>
+    <remedy-ja>セキュリティグループとファイアウォールで、ノードからこのポートへの通信を許可する (ocf-aws plan FILE --output . で作成した aws.sh でも許可される)。AAAA レコードのある名前では、サービスを IPv6 でも待ち受けさせる。それまではクライアントから確認する</remedy-ja>
     <page>operate/monitoring.md#what-served-means</page>
   </finding>
   <finding id="service-never-answered" scope="resource" severity="note">

@@ -9,8 +9,8 @@
   <finding id="no-standby" scope="resource" severity="warning">
     <cause>constraints keep {service} from all nodes but {active}</cause>
     <cause-ja>制約により、{service} は {active} 以外のノードで稼働できません</cause-ja>
-    <remedy>if the service should fail over, lift the ban or the rule that you have set for the standby (crm_simulate -sL shows the scores); never remove a constraint of ocf-aws setup, DRBD or the fence agent</remedy>
-    <remedy-ja>フェイルオーバーさせたい場合は、待機系に対して自分で設定した禁止やルールを解除する (スコアは crm_simulate -sL で確認できる)。ocf-aws setup、DRBD、フェンスエージェントが作成した制約は削除しない</remedy-ja>
+    <remedy>if the service should fail over, lift the ban or the rule that you have set for the standby (crm_simulate -sL shows the scores); never remove a constraint of ocf-aws apply, DRBD or the fence agent</remedy>
+    <remedy-ja>フェイルオーバーさせたい場合は、待機系に対して自分で設定した禁止やルールを解除する (スコアは crm_simulate -sL で確認できる)。ocf-aws apply、DRBD、フェンスエージェントが作成した制約は削除しない</remedy-ja>
     <command>{command}</command>
   </finding>
   <finding id="node-not-prepared" scope="node" severity="warning">

@@ -88,8 +88,8 @@
   <finding id="standby-port-untested" scope="resource" severity="note">
     <cause>this node has never reached {place}, so it cannot see whether clients could connect to {node}</cause>
     <cause-ja>このノードは {place} に一度も到達していないため、クライアントが {node} に接続できるかを確認できません</cause-ja>
-    <remedy>admit the nodes to this port in the security groups and firewalls, as the aws.sh of a new run of ocf-aws setup does</remedy>
-    <remedy-ja>セキュリティグループとファイアウォールで、ノードからこのポートへの通信を許可する (ocf-aws setup を再実行して作成した aws.sh でも許可される)</remedy-ja>
+    <remedy>admit the nodes to this port in the security groups and firewalls, as the aws.sh of ocf-aws plan FILE --output . does</remedy>
+    <remedy-ja>セキュリティグループとファイアウォールで、ノードからこのポートへの通信を許可する (ocf-aws plan FILE --output . で作成した aws.sh でも許可される)</remedy-ja>
     <page>operate/monitoring.md#what-a-standby-checks</page>
   </finding>
   <finding id="configuration-rejected" scope="resource" severity="warning" failover="impossible" presumed="yes">

@@ -25,8 +25,8 @@
     <cause-ja>ルートテーブル {table} に {address} へのルートがないため、{subnets} のクライアントは接続できません</cause-ja>
     <remedy>run the service's aws.sh again. Without one, let the IAM policy of the nodes change {table}, add it to route_tables if that is set, and then run: {creation}</remedy>
     <remedy-ja>サービスの aws.sh を再実行する。aws.sh がない場合は、ノードの IAM ポリシーで {table} の変更を許可し、route_tables を設定していればそこにも追加してから、次を実行する: {creation}</remedy-ja>
-    <details>These subnets have machines in the networks of the parameter clients. If none of them is a client, narrow that parameter, or --clients of setup. Create the route last: a failover moves only the tables that the nodes may change.</details>
-    <details-ja>これらのサブネットには、パラメーター clients のネットワークに属するマシンがあります。いずれもクライアントでない場合は、このパラメーターか setup の --clients の範囲を狭めてください。フェイルオーバーで切り替わるのはノードが変更できるテーブルだけのため、ルートは最後に作成します。</details-ja>
+    <details>These subnets have machines in the networks of the parameter clients. If none of them is a client, narrow that parameter, or the key clients in the service's file. Create the route last: a failover moves only the tables that the nodes may change.</details>
+    <details-ja>これらのサブネットには、パラメーター clients のネットワークに属するマシンがあります。いずれもクライアントでない場合は、このパラメーターか定義ファイルのキー clients の範囲を狭めてください。フェイルオーバーで切り替わるのはノードが変更できるテーブルだけのため、ルートは最後に作成します。</details-ja>
     <page>reference/route-table-vip.md#subnets-without-the-route</page>
   </finding>
   <finding id="clients-take-detour" scope="resource" severity="warning">
@@ -34,8 +34,8 @@
     <cause-ja>ルートテーブル {table} に {address} へのルートがなく、パケットが {detour} に送られるため、{subnets} のクライアントは接続できない可能性があります</cause-ja>
     <remedy>run the service's aws.sh again. Without one, let the IAM policy of the nodes change {table}, add it to route_tables if that is set, and then run: {creation}</remedy>
     <remedy-ja>サービスの aws.sh を再実行する。aws.sh がない場合は、ノードの IAM ポリシーで {table} の変更を許可し、route_tables を設定していればそこにも追加してから、次を実行する: {creation}</remedy-ja>
-    <details>A NAT gateway, a firewall or a Transit Gateway may pass the packets on; the agent cannot tell. If this way is intended, take the subnets out of the parameter clients, or give --route-tables to setup.</details>
-    <details-ja>NAT ゲートウェイ、ファイアウォール、Transit Gateway がパケットを転送する場合もありますが、エージェントには判断できません。意図した経路であれば、パラメーター clients からこのサブネットを外すか、setup に --route-tables を指定してください。</details-ja>
+    <details>A NAT gateway, a firewall or a Transit Gateway may pass the packets on; the agent cannot tell. If this way is intended, take the subnets out of the parameter clients, or give route-tables in the service's file.</details>
+    <details-ja>NAT ゲートウェイ、ファイアウォール、Transit Gateway がパケットを転送する場合もありますが、エージェントには判断できません。意図した経路であれば、パラメーター clients からこのサブネットを外すか、定義ファイルに route-tables を指定してください。</details-ja>
     <page>reference/route-table-vip.md#subnets-without-the-route</page>
   </finding>
   <finding id="subnets-lack-route" scope="resource" severity="note">
@@ -43,8 +43,8 @@
     <cause-ja>{table} に {address} へのルートがないため、{subnets} にクライアントがあれば接続できない可能性があります</cause-ja>
     <remedy>nothing if no client is there. Otherwise let the IAM policy of the nodes change {table}, add it to route_tables if that is set, and then run: {creation}</remedy>
     <remedy-ja>クライアントがなければ対処は不要。ある場合は、ノードの IAM ポリシーで {table} の変更を許可し、route_tables を設定していればそこにも追加してから、次を実行する: {creation}</remedy-ja>
-    <details>For a service of setup, aws.sh does all this once --clients or --route-tables includes the subnets. The parameter clients turns this note into an error for its networks. The validation names up to 10 tables.</details>
-    <details-ja>setup で構築したサービスでは、--clients か --route-tables にこのサブネットを含めれば、aws.sh がすべて行います。パラメーター clients に指定したネットワークでは、エラーとして報告されます。表示されるテーブルは 10 個までです。</details-ja>
+    <details>For a service of a file, aws.sh does all this once the key clients or route-tables includes the subnets. The parameter clients turns this note into an error for its networks. The validation names up to 10 tables.</details>
+    <details-ja>定義ファイルのサービスでは、キー clients か route-tables にこのサブネットを含めれば、aws.sh がすべて行います。パラメーター clients に指定したネットワークでは、エラーとして報告されます。表示されるテーブルは 10 個までです。</details-ja>
     <page>reference/route-table-vip.md#subnets-without-the-route</page>
   </finding>
   <finding id="subnets-not-checked" scope="resource" severity="note">

@@ -172,8 +172,8 @@
     <remedy>{advice}</remedy>
     <remedy-ja>{advice}</remedy-ja>
     <command>{command}</command>
-    <details>A failover is not affected. The nodes need ec2:DescribeInstances; for a service from ocf-aws setup, run setup and aws.sh again.</details>
-    <details-ja>フェイルオーバーには影響しません。ノードには ec2:DescribeInstances が必要です。ocf-aws setup で構築したサービスでは、setup と aws.sh を再実行してください。</details-ja>
+    <details>A failover is not affected. The nodes need ec2:DescribeInstances; for a service of a file, run ocf-aws plan FILE --output . and its aws.sh.</details>
+    <details-ja>フェイルオーバーには影響しません。ノードには ec2:DescribeInstances が必要です。定義ファイルのサービスでは、ocf-aws plan FILE --output . で aws.sh を作成し、実行してください。</details-ja>
     <page>reference/fence_ec2_instance.md#a-copy-of-a-cluster</page>
   </finding>
   <finding id="node-can-hibernate" scope="node" severity="warning">
@@ -206,8 +206,8 @@
     <cause-ja>IAM で拒否されるため、{node} をフェンシングできません</cause-ja>
     <remedy>allow ec2:StopInstances for {instance} in the IAM policy</remedy>
     <remedy-ja>IAM ポリシーで {instance} への ec2:StopInstances を許可する</remedy-ja>
-    <details>For a new instance, run ocf-aws setup and its scripts again for each service that it has made.</details>
-    <details-ja>新しいインスタンスの場合は、ocf-aws setup で構築した各サービスについて、setup とスクリプトを再実行してください。</details-ja>
+    <details>For a new instance, run ocf-aws plan FILE --output . with the files of the services, then its aws.sh, and then ocf-aws apply.</details>
+    <details-ja>新しいインスタンスの場合は、各サービスの定義ファイルで ocf-aws plan FILE --output . を実行し、続けて aws.sh と ocf-aws apply を実行してください。</details-ja>
     <page>reference/fence_ec2_instance.md#daily-dry-run</page>
   </finding>
   <finding id="start-denied" scope="fencing" severity="warning">

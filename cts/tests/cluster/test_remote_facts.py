@@ -229,7 +229,7 @@ def test_database_that_refuses_the_login_is_not_absent(pair):
     active.sql("SELECT pg_terminate_backend(pid) FROM pg_stat_replication")
     copy.wait_state("behind")
     assert "does not say whether it is active" in copy.refusal(f"{SCRIPT} take-over --force")
-    with pytest.raises(AssertionError, match="again with --replica"):
+    with pytest.raises(AssertionError, match="with replica: true"):
         copy.set_up()
 
 
