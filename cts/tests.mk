@@ -111,5 +111,6 @@ endif
 generated:
 	$(RUN) tools.findings_page
 	$(RUN) tools.japanese_pictures
+	$(RUN) tools.key_tables
 	$(RUN) tools.parameter_tables
 	export REWRITE_EXPECTED=1; $(RUN) pytest -q cts/tests/unit/test_status_output.py

@@ -93,7 +93,7 @@ def subscriber(lab: Lab) -> Subscriber:
 
 @pytest.mark.usefixtures("subscriber")
 def test_manual_and_faults_of_the_receivers(lab: Lab) -> None:
-    (by_hand,) = commands("docs/operate/notifications.md", "Without setup")
+    (by_hand,) = commands("docs/operate/notifications.md", "By hand")
     (script,) = commands("docs/operate/notifications.md", "Your own program")
     configure(lab, f"notify_topic={notifications.create_topic(lab, 'other')}")
     configure(lab, f"notify_command={PROGRAM}")
