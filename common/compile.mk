@@ -108,7 +108,7 @@ $(B)/catalogue.c: $(RECOMMENDED) $(CATALOGUE) common/findings/catalogue/. common
 	  echo '"</catalogue>";'; } >$@
 
 # The random numbers of the command must not come from the helpers for fuzzing.
-$(B)/tests/test_notify: private TEST_LIB :=
+$(addprefix $(B)/tests/,test_notify test_letter tool_plan): private TEST_LIB :=
 
 $(B)/catalogue.o: $(B)/catalogue.c $(B)/pkg-config
 	$(QUIET) CC $<

@@ -12,6 +12,7 @@ import xml.etree.ElementTree as ET
 from pathlib import Path
 
 from harness.agent_runner import BUILD
+from harness.definition import design
 
 TIME = "1798680000"
 _OPTIONS = """--name db --service nginx --disk n1=/dev/a,n2=/dev/b --dns-name db.corp.example
@@ -48,7 +49,7 @@ class DiskNode:
 
     def __init__(self, root: Path, *options: str):
         self.root, self.cib = root, root / "cib.xml"
-        self.run(str(BUILD / "bin/ocf-aws"), "setup", *_OPTIONS.split(), *options)
+        design(root, _OPTIONS, *options)
         for name, commands in _TOOLS.items():
             self.tool(name, commands)
         for path in ("libexec/mirror", "libexec/drbd-secret", "provider/drbd"):
@@ -68,7 +69,7 @@ class DiskNode:
             self.write(path, "")
         self.attach("vol-0000000a")
         self.drbd("Secondary", "Primary")
-        cluster = ET.parse(root / "db/cluster.xml")
+        cluster = ET.parse(self.cib)
         cluster.getroot().set("dc-uuid", "2")
         cluster.write(self.cib)
         self.simulate("--node-up=n1", "--node-up=n2")

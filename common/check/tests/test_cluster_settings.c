@@ -397,7 +397,8 @@ ready_configurations_lack_nothing(void **state)
     size_t lacking = 0;
     glob_t files;
 
-    (void)snprintf(pattern, sizeof(pattern), "%s/*.xml", other != nullptr ? other : READY_DIR);
+    (void)snprintf(pattern, sizeof(pattern), "%s/*.xml",
+                   other != nullptr ? other : "cts/recorded/templates");
     if (glob(pattern, 0, nullptr, &files) != 0) {
         fail_msg("no file matches %s", pattern);
     }

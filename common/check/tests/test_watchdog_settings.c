@@ -32,7 +32,8 @@ check(struct fake *f, const char *changes)
 {
     static const char form[] =
         "W=$PWD/agents/watchdog/watchdog\n"
-        "set -e; S=$(realpath " READY_DIR ") R=$PWD/common/check/tests/watchdog-node\n"
+        "set -e; S=$PWD/cts/recorded/templates X=$PWD/xml/examples\n"
+        "R=$PWD/common/check/tests/watchdog-node\n"
         "cd %s; rm -rf etc\n"
         "install -Dm644 $R/sbd etc/default/sbd; cd etc\n"
         "install -Dm644 $R/corosync.conf corosync/corosync.conf\n"
@@ -152,7 +153,7 @@ each_wrong_setting_is_named_with_its_value_and_limit(void **state)
     }
 }
 
-/* Set a node up with the ready files and the values of `watchdog`, after `change` to them. */
+/* Set a node up with the recorded files and the values of `watchdog`, after `change` to them. */
 static const char *
 check_ready(struct fake *f, const char *settings, const char *change)
 {
@@ -161,7 +162,7 @@ check_ready(struct fake *f, const char *settings, const char *change)
         "eval \"$($W values $@)\"; installed=$start_delay; %s\n"
         "sed -i \"s/sleep $installed/sleep $start_delay/\" systemd/system/corosync.service.d/*\n"
         "sed -e \"s/token: .*/token: $token/; s/timeout: .*/timeout: $device_timeout_ms/\" "
-        "$S/watchdog-corosync.conf >corosync/corosync.conf\n"
+        "$X/watchdog-corosync.conf >corosync/corosync.conf\n"
         "if [ $nodes = 3 ]; then " NO_QUORUM_DEVICE THIRD_NODE " fi\n"
         "[ $next_level_after = 0 ] || with=-ec2\n"
         "sed -n 's/^ *//; /<configuration>/,/<.configuration>/p' $S/watchdog$with.xml >cib.xml\n"

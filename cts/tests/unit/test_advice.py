@@ -40,6 +40,6 @@ def test_text_names_no_internal_command(files: str) -> None:
     assert lines(INTERNAL, files) == []
 
 
-@pytest.mark.parametrize("files", ["agents/postgresql/**/*", "agents/drbd/*", "xml/parts/*/*.sh"])
+@pytest.mark.parametrize("files", ["agents/postgresql/**/*", "agents/drbd/*", "agents/steps/*"])
 def test_program_does_not_recommend_its_path(files: str) -> None:
     assert lines(IN_MESSAGE, files) == []

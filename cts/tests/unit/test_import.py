@@ -6,7 +6,7 @@ import subprocess
 
 import pytest
 from harness.agent_runner import BUILD
-from harness.steps import steps
+from harness.steps import job, steps
 
 COPY = "import copy outside old new >record"
 
@@ -107,12 +107,12 @@ def test_link_of_a_user_brings_no_file_of_another(sh):
 
 def import_mariadb(*settings):
     printed = stand_in("my_print_defaults", "cat <<END\n" + "\n".join(settings) + "\nEND")
-    return f"""{printed}mkdir old/mysql; echo '[mysqld]' >my.cnf; echo secret >key
-        import=$PWD/old directory=$PWD/new service_user=$(id -g) port=3306
+    preparation = f"""{printed}mkdir old/mysql; echo '[mysqld]' >my.cnf; echo secret >key
+        import=$PWD/old directory=$PWD/new service_user=$(id -g) port=3306 must_copy=yes
         copy_import() {{ cp -a old "$1"; }}
-        plan_adoption() {{ :; }}; require_port() {{ :; }}
-        plan_filling() {{ "$1"; }}
-        {steps("node/plan", "node/mariadb-import", "cluster/mariadb", must_copy="yes")}"""
+        plan_adoption() {{ :; }}; is_port_changing() {{ false; }}
+        plan_filling() {{ change "+ data" "$1"; }}"""
+    return job(preparation, steps("mariadb-import", "data-mariadb"))
 
 
 def test_mariadb_keeps_tls_and_its_other_settings(sh):

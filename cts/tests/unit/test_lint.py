@@ -148,11 +148,9 @@ def test_banned_good_code_passes(name: str, code: str) -> None:
     assert messages(banned.check, name, code) == []
 
 
-@pytest.mark.parametrize("name", ["agents/drbd/x", "xml/monitoring/x.sh", "xml/parts/x.xml"])
+@pytest.mark.parametrize("name", ["agents/drbd/x", "xml/monitoring/x.sh", "agents/steps/x.sh"])
 def test_banned_return_without_status_is_found(name: str) -> None:
-    script = (
-        "    return\nf || return 1\ncase $(f) in a) return ;; esac\n# They return\nf || return]]>"
-    )
+    script = "    return\nf || return 1\ncase $(f) in a) return ;; esac\n# They return\nf || return"
     found = messages(banned.check, name, script)
     assert found == [f"{line}: return: add the status" for line in (1, 3, 5)]
 

@@ -11,7 +11,7 @@ import pytest
 from harness.agent_runner import BUILD
 from harness.disk_node import TIME, DiskNode
 from harness.drbd_handler import without_wrapper
-from harness.steps import steps
+from harness.steps import NO_CHANGE, job, steps
 from lab.state import until
 
 PROMOTE = """sed -i /resource/s/Secondary/Primary/ events
@@ -195,7 +195,7 @@ def test_scores_are_in_the_order_that_the_agent_demands(node):
 def test_time_is_not_written_through_a_file_of_the_user(node, plant):
     other, clock = node.write("other", "untouched"), node.root / "srv/.ocf-aws-time"
     node.drbd("Primary", "Secondary")
-    creation = steps("cluster/remote-disk") + "write_time"
+    creation = steps("data-remote-disk") + "write_time"
     for script in (f"directory=srv\n{creation}", "mirror db watch"):
         plant(other, clock)
         node.run("sh", "-euc", script)
@@ -338,7 +338,7 @@ def test_new_metadata_on_a_snapshot_is_no_restore(reinstalled):
     node = reinstalled
     node.attach("vol-0000000b")
     script = f"""is_removing() {{ false; }}; is_configured() {{ true; }}; change() {{ shift; "$@"; }}
-        {steps("node/helpers", "node/drbd-start", name="db", partition="none", is_new_volume="yes")}"""
+        {steps("helpers", "drbd-start", name="db", partition="none", is_new_volume="yes")}"""
     node.run("sh", "-euc", node.relocated(script))
     assert agent(node, "start")
     node.attach("vol-0000000c")
@@ -455,17 +455,17 @@ def test_synchronous_disk_is_chosen_only_after_a_restore(tmp_path):
 # --- the file of DRBD and its secret -------------------------------------------------------------
 
 SETTINGS = "etc/drbd.d/db.res"
+SECRET = "s" * 32
 
 
-def install_settings(node, is_configured, code=0):
-    """Run the steps of node.sh that need no volume, and return their output."""
+def install_settings(node, is_configured, code=0, secret=""):
+    """Run the steps for a node that need no volume, and return their output."""
     for tool in ("modprobe", "ss"):
         node.tool(tool, "")
-    names = ("plan", "queries", "helpers", "disk-facts", "disk-stop", "drbd-file", "drbd-secret")
-    script = f"""name=db prefix=db- node=n2 nodes= minor=0 minors=0=7789; cp db/drbd* .
-        configured={"yes" * is_configured}
-        {steps(*(f"node/{name}" for name in names))}
-        apply_plan"""
+    node.write("drbd-secret", secret)
+    facts = f". db/variables; node=n2 configured={'yes' * is_configured}; cp db/drbd* ."
+    names = ("queries", "helpers", "disk-facts", "disk-stop", "drbd-file", "drbd-secret")
+    script = job(facts, steps(*names))
     # The path of the handler stands in the file.
     script = node.relocated(script).replace(f's|"{node.root}', 's|"')
     return node.run("sh", "-euc", script, code=code)
@@ -479,7 +479,7 @@ def secrets(node):
 @pytest.mark.parametrize(
     ("change", "code", "message"),
     [
-        (lambda text: text, 0, "nothing to change"),
+        (lambda text: text, 0, NO_CHANGE),
         (lambda text: without_wrapper(text).replace("# A", "# Another"), 0, "of this version"),
         (lambda text: re.sub(r"timeout=\d+", "timeout=86400", text), 0, "of this version"),
         (lambda text: text.replace("ko-count 3", "ko-count 7"), 0, "stays as it is"),
@@ -488,7 +488,7 @@ def secrets(node):
         (lambda text: text.replace("10.0.2.10", "10.0.2.9"), 1, "connected by other addresses"),
     ],
 )
-def test_node_script_replaces_only_its_own_configuration(tmp_path, change, code, message):
+def test_node_replaces_only_its_own_configuration(tmp_path, change, code, message):
     node = DiskNode(tmp_path)
     wanted = (tmp_path / "db/drbd.conf").read_text()
     file = node.write(SETTINGS, change(wanted))
@@ -505,29 +505,42 @@ def test_lone_node_learns_the_address_of_a_replaced_one(node):
 
 
 @pytest.mark.parametrize("is_configured", [False, True])
-def test_secret_of_another_run_of_setup_is_noticed(node, is_configured):
-    secret = (node.root / "db/drbd-secret").read_text().strip()
-    install_settings(node, is_configured=False)
-    assert secrets(node) == [secret]
-    assert secret not in node.cib.read_text()
-    node.write("db/drbd-secret", "a" * 32)
-    assert "nothing to change" in install_settings(node, is_configured)
+def test_another_secret_is_noticed(node, is_configured):
+    assert SECRET not in install_settings(node, is_configured=False, secret=SECRET)
+    assert secrets(node) == [SECRET]
+    assert SECRET not in node.cib.read_text()
+    assert NO_CHANGE in install_settings(node, is_configured, secret="a" * 32)
     (node.root / SETTINGS).unlink()  # as on the other node, or on a replaced one
-    assert "has another secret" in install_settings(node, is_configured, code=1)
+    said = install_settings(node, is_configured, code=1, secret="a" * 32)
+    assert "no node that answers has the secret" in said
     assert not (node.root / SETTINGS).exists()
-    node.write("db/drbd-secret", secret)
-    install_settings(node, is_configured)
-    assert secrets(node) == [secret]
+    install_settings(node, is_configured, secret=SECRET)
+    assert secrets(node) == [SECRET]
+
+
+def given_back(node):
+    """Return the secret that the node offers for the others."""
+    result = node.write("result.drbd-secret", "")
+    script = job(". db/variables; step() { :; }", steps("queries", "disk-facts", "script-secrets"))
+    node.run("sh", "-euc", node.relocated(script))
+    return result.read_text().strip()
+
+
+def test_node_gives_back_only_the_secret_that_the_cluster_knows(node):
+    assert given_back(node) == ""
+    install_settings(node, is_configured=False, secret=SECRET)
+    assert given_back(node) == SECRET
+    node.set("db-secret-hash", "0" * 64)
+    assert given_back(node) == ""
 
 
 def test_rebuilt_cluster_learns_the_secret_for_a_replaced_node(node):
-    install_settings(node, is_configured=False)
-    first = secrets(node)
+    install_settings(node, is_configured=False, secret=SECRET)
     node.run("crm_attribute", "--name=db-secret-hash", "--delete")
-    install_settings(node, is_configured=False)
+    install_settings(node, is_configured=False, secret=given_back(node))
+    assert secrets(node) == [SECRET]
     (node.root / SETTINGS).unlink()
-    install_settings(node, is_configured=True)
-    assert secrets(node) == first
+    install_settings(node, is_configured=True, code=1, secret="a" * 32)
 
 
 def test_disk_without_a_secret_gets_one_only_by_command(node):
@@ -536,7 +549,7 @@ def test_disk_without_a_secret_gets_one_only_by_command(node):
     for wrong in ("short", "a" * 64, "a" * 32 + '"'):
         file = node.write("wrong", wrong)
         assert "32 to 63 letters" in node.run("drbd-secret", "db", str(file), code=1)
-    node.run("drbd-secret", "db", "db/drbd-secret")
+    node.run("drbd-secret", "db", str(node.write("right", SECRET)))
     assert node.calls() == "drbdadm adjust db\n"
     install_settings(node, is_configured=True)
     assert len(secrets(node)) == 1
@@ -544,13 +557,14 @@ def test_disk_without_a_secret_gets_one_only_by_command(node):
 
 def test_port_on_the_disk_changes_only_while_the_server_is_stopped(node):
     file = node.write("my.cnf", "port = 3306\n")
-    script = f"""is_configured() {{ :; }}; is_disk_mounted() {{ :; }}; runs_here() {{ "$0"; }}
-        {steps("node/plan", "node/port-on-disk", former_port=3306, port=3307)}
-        plan_port my.cnf port db-mariadb; apply_plan"""
+    script = job(
+        'configured=yes; is_disk_mounted() { :; }; runs_here() { "$0"; }',
+        steps("port-on-disk", former_port=3306, port=3307) + "plan_port my.cnf port db-mariadb",
+    )
     assert "only while db-mariadb is stopped" in node.run("sh", "-euc", script, "true", code=1)
     node.run("sh", "-euc", script, "false")
     assert file.read_text() == "port = 3307\n"
-    assert node.run("sh", "-euc", script, "true") == "nothing to change\n"
+    assert node.run("sh", "-euc", script, "true") == f"{NO_CHANGE}\n"
 
 
 def test_new_disk_with_only_the_signature_of_drbd_has_no_data(node):
@@ -558,7 +572,7 @@ def test_new_disk_with_only_the_signature_of_drbd_has_no_data(node):
     (node.root / "volume").write_bytes(bytes(8 << 20))
     node.run("drbdmeta", "--force", "-", "v08", "volume", "internal", "create-md")
     assert "drbd" in node.run("wipefs", "--no-act", "volume")
-    script = f"""{steps("node/disk-facts", name="db", minor=0, prefix="", directory="srv")}
+    script = f"""{steps("disk-facts", name="db", minor=0, prefix="", directory="srv")}
         partition=$PWD/volume; import_record; has_data || echo empty"""
     assert node.run("sh", "-euc", script) == "empty\n"
     node.write("files/orders", "")

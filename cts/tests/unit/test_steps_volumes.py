@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The steps of node.sh that refuse a volume with data, and an instance store.
+"""The steps that refuse a volume with data, and an instance store.
 
 Files stand for the volume and for sysfs, and shell functions for blockdev and curl.
 """
@@ -8,14 +8,14 @@ import os
 import subprocess
 
 import pytest
-from lab.state import REPOSITORY
+from harness.steps import steps
 
 MIB = 1 << 20
 
 
 def run(directory, before, step, after):
     """Define the functions of a step, and run `after`."""
-    plan, text = ((REPOSITORY / f"xml/parts/node/{name}.sh").read_text() for name in ("plan", step))
+    plan, text = steps("plan"), steps(step)
     text = text[: text.rindex("\n}\n") + 3]
     return subprocess.run(
         ["sh", "-euc", f"node=n1\n{plan}\n{before}\n{text}\n{after}"],
