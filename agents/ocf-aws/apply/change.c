@@ -8,6 +8,14 @@
 
 #define A(n, name) cib_attribute((n), (name))
 
+static void
+note_tuned(struct change *c, const struct design *d)
+{
+    for (size_t i = 0; d != nullptr && i < d->definition->tunings.n; i++) {
+        list_add(&c->tuned, d->definition->tunings.items[i].resource);
+    }
+}
+
 void
 change_begin(struct change *c, const struct design *old, const struct design *wanted)
 {
@@ -16,6 +24,8 @@ change_begin(struct change *c, const struct design *old, const struct design *wa
     cib_copy(c->result, &c->before);
     blueprint_cib(old != nullptr ? &old->b : &nothing, &c->old);
     blueprint_cib(wanted != nullptr ? &wanted->b : &nothing, &c->wanted);
+    note_tuned(c, old);
+    note_tuned(c, wanted);
 }
 
 void

@@ -36,6 +36,8 @@ struct change {
     struct cib old;    /* what the present definition makes; empty for a new service */
     struct cib wanted; /* empty for a removal */
     bool has_new_keys; /* lines in the file's words explain what differs between the two */
+    struct list
+        tuned; /* what either definition names under `resources`; no such line explains it */
     struct list removed;
 };
 

@@ -65,7 +65,7 @@ merge_pair(const struct change *c, const struct versions *v, const char *tag, co
                        name, v->id, live, wanted);
     }
     show_value(c, pool_format("resource %s: %s", v->id, name), VALUES(live, wanted),
-               !is_same(wanted, change_get_pair(v->old, tag, name)));
+               !is_same(wanted, change_get_pair(v->old, tag, name)) && !list_has(c->tuned, v->id));
     change_set_pair(v->result, tag, name, wanted);
     return nullptr;
 }
@@ -119,7 +119,7 @@ merge_operation(const struct change *c, const struct versions *v, const struct x
     for (const char **name = pool_split("timeout interval", " "); *name != nullptr; name++) {
         if (cib_duration_ms(A(live, *name)) != cib_duration_ms(A(op, *name))) {
             show_value(c, pool_format("%s %s", what, *name), VALUES(A(live, *name), A(op, *name)),
-                       !cib_is(old, *name, A(op, *name)));
+                       !cib_is(old, *name, A(op, *name)) && !list_has(c->tuned, v->id));
             xml_set_attribute(live, *name, A(op, *name));
         }
     }

@@ -68,6 +68,25 @@ check_circle(const struct scene *scene, const struct definition *d)
 
 /* --- the lines in the file's words --- */
 
+/* A key such as start-timeout may take over what somebody has set by hand. */
+static bool
+is_in_force(const struct change *c, enum key_id id)
+{
+    const char **words = pool_split(key_name(id), "-");
+
+    for (const struct xml_node **op = SELECT(c->wanted.resources, ".//op[@name='%s']", words[0]);
+         *op != nullptr; op++) {
+        const struct xml_node *live =
+            change_find_op(change_find(&c->before, xml_parent(xml_parent(*op))), *op);
+
+        if (cib_duration_ms(cib_attribute(live, words[1])) !=
+            cib_duration_ms(cib_attribute(*op, words[1]))) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static void
 show_keys(struct change *c, const struct design *d)
 {
@@ -83,7 +102,8 @@ show_keys(struct change *c, const struct design *d)
         if (d->old == nullptr) {
             list_add(&given,
                      d->definition->given[id] != nullptr ? pool_format("%s %s", name, wanted) : "");
-        } else if (design_changes(d, id)) {
+        } else if (design_changes(d, id) &&
+                   (keys[id].topic != TOPIC_TIMES || !is_in_force(c, id))) {
             const char *old = values_text(&d->old->v, id);
 
             change_add_line(c,

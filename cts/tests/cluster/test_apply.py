@@ -151,6 +151,7 @@ def test_change_and_its_revert_restart_nothing(operator):
         operator.write_file(NAME, FILE + tuned)
         planned = operator.plan(NAME).stdout
         assert "start-timeout" in planned
+        assert "orders-vip: priority 7" in planned
         assert "No service is interrupted" in planned
         assert "AWS must change" not in planned
         operator.apply(NAME)
