@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Prepares and repairs a replicated PostgreSQL database on a node. ocf-aws and the scripts of its
+ * Prepares and repairs a replicated PostgreSQL database on a node. ocf-aws and the steps of its
  * set-up run this program; docs/operate/postgresql.md explains the commands.
  */
 #include "checks/checks.h"

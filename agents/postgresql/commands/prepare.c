@@ -334,7 +334,7 @@ plan_prepared_node(struct host *h)
     }
 }
 
-/* The file comes with the scripts, so it may have any owner. The node may have no pgpass yet. */
+/* The caller names the file, so it may have any owner. The node may have no pgpass yet. */
 static void
 take_password(struct host *h, const char *path)
 {
