@@ -12,7 +12,7 @@ from lab.topology import REGION
 
 from harness import postgresql_version, services
 from harness.aws_daemon import allow
-from harness.pages import blocks, section
+from harness.pages import blocks, definitions, section
 
 _PLACEHOLDER = re.compile(r"(?:arn:[a-z:]+:|[a-z-]+-)\.\.\.")
 # Some blocks call pcs several times, which takes seconds each on a busy machine.
@@ -34,6 +34,12 @@ mount --bind /srv/nginx.conf /etc/nginx/nginx.conf
 def commands(page: str, title: str) -> list[str]:
     """Return the blocks of commands in a section of a page, such as "docs/set-up/cluster.md"."""
     return blocks(section(REPOSITORY / page, title))
+
+
+def definition(page: str, title: str) -> str:
+    """Return the only file for `ocf-aws apply` in a section of a page."""
+    (text,) = definitions(section(REPOSITORY / page, title))
+    return text
 
 
 def run(lab: Lab, where: str, block: str, *ids: str, answers: str = "") -> str:

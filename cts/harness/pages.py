@@ -60,6 +60,11 @@ def outputs(text: str) -> list[str]:
     return _blocks_of_kind(text, "text")
 
 
+def definitions(text: str) -> list[str]:
+    """Return the blocks of a page's text that show a file for `ocf-aws apply`."""
+    return _blocks_of_kind(text, "yaml")
+
+
 def transcripts(text: str) -> list[str]:
     """Return the blocks of a page's text that show commands with their output."""
     return _blocks_of_kind(text, "console")

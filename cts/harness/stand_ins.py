@@ -1,23 +1,22 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Clusters with ready configurations whose agents cannot run in the lab.
+"""Clusters whose agents cannot run in the lab.
 
-Example agents of Pacemaker act in their place, under the same names, so that the configurations are
-loaded unchanged.
+Example agents of Pacemaker act in their place, under the same names, so that the configurations
+stay unchanged.
 """
 
 import xml.etree.ElementTree as ET
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
 
 from lab import history
 from lab.handle import Lab
 from lab.state import LabError, until
 from lab.topology import VIP
 
-from harness import multi_region, owners
+from harness import owners
 from harness.clusters import failures
-from harness.multi_region import ADDRESS, SCENARIOS, SCRIPT_S
+from harness.multi_region import ADDRESS
 
 SETTLE_S = 180
 EMPTY = """<configuration>
@@ -47,7 +46,7 @@ exec {} "$@"
 """
 # Where the example agent Stateful keeps its role.
 STATE = "/run/Stateful-{}.state"
-# What pcs and crm check of an agent that is not installed: the names of its parameters and actions.
+# What `ocf-aws apply`, pcs and crm check of an agent that is not installed: the names of its parameters and actions.
 METADATA = """<?xml version="1.0"?>
 <resource-agent name="{name}">
 <version>1.0</version>
@@ -94,7 +93,6 @@ PROMOTABLE = (*ANY_CLONE, "promote", "demote")
 class Example:
     """An example configuration of two nodes."""
 
-    name: str  # of its files and its page
     promotable: str  # the resource that the cluster promotes
     roles: tuple[str, str]  # of the promotable resource on n1 and n2, before the cluster manages it
     agents: tuple[Agent, ...]
@@ -137,21 +135,12 @@ def remove_configuration(lab: Lab) -> None:
     lab.exec("n1", "cibadmin", "--replace", "--scope", "configuration", "--xml-text", empty)
 
 
-def load_for_crm(lab: Lab, name: str) -> Any:
-    """Load the file for crmsh into the cluster, and return the normalized result."""
-    remove_configuration(lab)
-    file = str(SCENARIOS / f"{name}-crmsh.conf")
-    lab.exec("n1", "crm", "configure", "load", "update", file, timeout_s=SCRIPT_S)
-    return multi_region.of_cluster(lab)
-
-
 @dataclass(frozen=True)
 class Cluster:
     """Two nodes with an example configuration."""
 
     lab: Lab
     example: Example
-    made_by_pcs: Any  # the normalized configuration
 
     @property
     def clone(self) -> str:

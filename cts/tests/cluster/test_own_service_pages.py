@@ -2,9 +2,10 @@
 """The manual's steps for an own service: timeouts, work by hand, failures, and the way back."""
 
 import pytest
+import yaml
 from harness import setup, status, verbs
 from harness.closed_network import CLIENTS
-from harness.manual import commands, run
+from harness.manual import commands, definition, run
 from lab import history
 from lab.handle import SERVICE
 from lab.state import until
@@ -23,13 +24,11 @@ def drawn():
 
 @pytest.fixture(scope="module")
 def operator(agents, drawn):
-    """The service `shop`, whose timeout was raised in cluster.pcs."""
+    """The service `shop`, with a raised timeout."""
     with verbs.formed("own_pages", drawn, agents=agents) as operator:
         shop = ["--service=scripts", f"--start={START}", f"--stop={STOP}", "--check-port=8080"]
-        operator.write_files("shop", *shop, f"--ip={drawn.ip}", f"--clients={CLIENTS}")
-        edit = "s/op start timeout=120s/op start timeout=300s/"
-        operator.run(operator.nodes[0], "sed", "-i", edit, "shop/cluster.pcs")
-        operator.run_files("shop", "pcs")
+        shop += ["--start-timeout=5min", f"--ip={drawn.ip}", f"--clients={CLIENTS}"]
+        operator.protect("shop", *shop)
         yield operator
 
 
@@ -37,14 +36,16 @@ def starts(lab):
     return len(history.messages(lab, "Result of start operation for shop-service"))
 
 
-def test_raised_timeout_restarts_nothing_and_stays(operator):
+def test_raised_timeout_restarts_nothing(operator):
     lab, first = operator.lab, operator.nodes[0]
     query = ["cibadmin", "--query", "--xpath", START_TIMEOUT]
     assert 'timeout="300s"' in operator.run(first, *query)
     before = starts(lab)
 
-    run(lab, first, *commands("docs/set-up/service.md", "A service that starts slowly"))
-    operator.run(first, "sh", "shop/cluster.sh", "pcs")
+    shown = yaml.safe_load(definition("docs/set-up/service.md", "A service that starts slowly"))
+    keys = shown["services"]["shop"]
+    operator.write_files("shop", *(f"--{key}={keys[key]}" for key in keys if "timeout" in key))
+    operator.apply("shop")
     operator.run(first, "crm_resource", "--wait")
 
     assert 'timeout="360s"' in operator.run(first, *query)
@@ -94,7 +95,7 @@ def test_service_moves_at_its_first_failure(operator, drawn):
     lab, (active, standby) = operator.lab, operator.roles("shop")
     run(lab, active, *commands("docs/set-up/service.md", "A service that keeps failing"))
     constraints = operator.section("constraints")
-    operator.run(operator.nodes[0], "sh", "shop/cluster.sh", "pcs")
+    operator.apply("shop")
     assert operator.section("constraints") == constraints
 
     operator.run(active, "sh", "-c", STOP)

@@ -7,24 +7,23 @@ Each test sets a lock first. Waiting for the instances also checks that no lock 
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
-from pprint import pformat
 
 import pytest
-from harness import multi_region, ready_configurations, sap, stand_ins
+from harness import ready_configurations, sap, stand_ins
 from harness.clusters import logged_lab, on_standby
 from harness.ec2 import Ec2
 from harness.lab_names import lab_name
-from harness.manual import commands, run
-from harness.multi_region import SCENARIOS
+from harness.manual import commands, definition, run
 from harness.sap import ASCS, ERS, CentralServices, Instance
+from harness.setup import SAME, Operator
 from harness.stand_ins import SETTLE_S
 from lab.handle import Lab
-from lab.state import until
+from lab.state import TEMPLATES, until
 
 SCENARIO = "sap-ascs-ers"
 NODES = ("n1", "n2")
 # The blocks of the section. The lab's nodes have neither NFS nor SAP's systemd units.
-HOSTS, _FSTAB, ADDRESSES, _UNITS, LOAD = commands("docs/set-up/sap-ascs-ers.md", "Set-up")
+HOSTS, _FSTAB, ADDRESSES, _UNITS = commands("docs/set-up/sap-ascs-ers.md", "Set-up")
 VALIDATE = """\
 OCF_CHECK_LEVEL=10 crm_resource -r ascs-vip --validate
 OCF_CHECK_LEVEL=10 crm_resource -r ers-vip --validate
@@ -72,7 +71,7 @@ def test_node_of_ascs_killed(agents: Path) -> None:
         cloud = Ec2(lab)
         for table in cloud.targets():
             cloud.set_route(table, cloud.eni("n1"), f"{ERS.address}/32")
-        file = str(SCENARIOS / f"{SCENARIO}.xml")
+        file = str(TEMPLATES / f"{SCENARIO}.xml")
         lab.exec("n1", "cibadmin", "-R", "-o", "configuration", "-x", file)
         services = CentralServices(lab)
         ascs, ers = services.begin()
@@ -102,7 +101,7 @@ def restart(instance: Instance, node: str) -> list[tuple[str, str, str]]:
 
 @pytest.fixture(scope="module")
 def by_the_page(agents: Path) -> Iterator[CentralServices]:
-    """Both instances, started by hand and then handed to the cluster with the pcs script."""
+    """Both instances, started by hand and then handed to the cluster with the page's file."""
     with prepared_lab("ascs_page", agents) as lab:
         stand_ins.remove_configuration(lab)
         cloud = Ec2(lab)
@@ -118,8 +117,9 @@ def by_the_page(agents: Path) -> Iterator[CentralServices]:
         sap.start_by_hand(lab, ASCS, "n1")
         sap.start_by_hand(lab, ERS, "n2")
         services = CentralServices(lab)
-        by_pcs, _by_crm = LOAD.splitlines()
-        run(lab, "n1", f"cd {SCENARIOS}\n{by_pcs}")
+        operator = Operator(lab)
+        operator.write_file("sap", definition("docs/set-up/sap-ascs-ers.md", "Set-up"))
+        operator.apply("sap")
         yield services
 
 
@@ -140,9 +140,9 @@ class TestPage:
         assert services.operations() == []
 
     def test_settings_are_complete(self, services: CentralServices) -> None:
-        """The script makes the XML file's configuration, and no check finds anything to improve."""
+        """The cluster is what the file says, and no check finds anything to improve."""
         lab = services.lab
-        assert pformat(multi_region.of_cluster(lab)) == pformat(multi_region.of_file(SCENARIO))
+        assert Operator(lab).plan("sap").returncode == SAME
         checked = lab.exec("n1", "crm_verify", "--live-check", "--verbose")
         assert checked.stdout + checked.stderr == ""
         assert run(lab, "n1", VALIDATE).count("ok: settings of the cluster") == 2
@@ -260,10 +260,3 @@ class TestPage:
         lab.clear_faults()
         services.wait_served(ascs, ers)
         assert services.operations(ASCS.group) == []
-
-    def test_crm_makes_the_same_configuration(self, services: CentralServices) -> None:
-        """Only the provider of SAPStartSrv differs. The cluster starts the stopped instances."""
-        made = stand_ins.load_for_crm(services.lab, SCENARIO)
-        wanted = multi_region.of_file(SCENARIO)
-        assert pformat(made).replace("suse", "heartbeat") == pformat(wanted)
-        CentralServices(services.lab).begin()

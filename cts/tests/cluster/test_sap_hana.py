@@ -7,17 +7,17 @@ The lab has no SAP HANA. Example agents of Pacemaker stand in for its agents.
 import subprocess
 import time
 from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
-from pprint import pformat
 
 import pytest
-from harness import multi_region, owners, ready_configurations, sap, status
+from harness import owners, ready_configurations, sap, status
 from harness.clusters import failures
 from harness.ec2 import Ec2
 from harness.lab_names import lab_name
-from harness.manual import commands, run
-from harness.multi_region import SCENARIOS
+from harness.manual import commands, definition, run
 from harness.replicated_postgresql import three_zones
+from harness.setup import SAME, Operator
 from harness.stand_ins import (
     ANY_CLONE,
     PROMOTABLE,
@@ -37,43 +37,31 @@ from lab.topology import VIP
 pytestmark = [pytest.mark.long, pytest.mark.manual]
 
 PAGE = "docs/set-up/sap-hana.md"
-NO_START_AT_BOOT, _HOOK, _SUDO, LOAD, PROBE, MANAGE = commands(PAGE, "Set-up")
+NO_START_AT_BOOT, _HOOK, _SUDO, PROBE, MANAGE = commands(PAGE, "Set-up")
 MOVE_BY_PCS, MOVE_BY_CRM, REJOIN = commands(PAGE, "Takeover")
 # The page leaves these commands to `ocf-aws check` and to the guides of the distributions.
 VALIDATE = "OCF_CHECK_LEVEL=10 crm_resource -r vip --validate\n"
-ADD_SHARED_CHECK = (
-    """\
-pcs resource create shared-check ocf:heartbeat:SAPHanaFilesystem SID=HA1 InstanceNumber=00 \\
-    op start timeout=10s op stop timeout=20s on-fail=fence op monitor interval=60s timeout=60s clone
-pcs resource meta shared-check-clone interleave=true
-""",
-    """\
+ADD_SHARED_CHECK = """\
 crm configure load update - <<END
 primitive shared-check ocf:suse:SAPHanaFilesystem params SID=HA1 InstanceNumber=00 \\
     op start interval=0s timeout=10s op stop interval=0s timeout=20s on-fail=fence \\
     op monitor interval=60s timeout=60s
 clone shared-check-clone shared-check meta interleave=true
 END
-""",
-)
-ADD_READ_BY_CRM = """\
-crm configure primitive vip-read ocf:aws:route-table-vip params ip=10.1.0.11 disable_source_dest_check=true \\
-    op start timeout=180s op stop timeout=30s op monitor interval=10s timeout=30s meta failure-timeout=60s
-crm configure colocation vip-read-with-secondary 2000: vip-read:Started hana-clone:Unpromoted
 """
-ADD_READ = (*commands(PAGE, "An address for reading"), ADD_READ_BY_CRM)
+(ADD_READ,) = commands(PAGE, "An address for reading")
 RHEL, SLES = 0, 1  # the lines of a block that has a command for each
+PROVIDERS = ("heartbeat", "suse")
 READ = "10.1.0.11"  # the page's second address
 
 INSTANCE = ("SID", "InstanceNumber")
 TAKEOVER = ("PREFER_SITE_TAKEOVER", "AUTOMATED_REGISTER", "DUPLICATE_PRIMARY_TIMEOUT")
 SAP_HANA = Example(
-    name="sap-hana",
     promotable="hana",
     roles=("Promoted", "Unpromoted"),
     agents=tuple(
         agent
-        for provider in ("heartbeat", "suse")
+        for provider in PROVIDERS
         for agent in (
             Agent(provider, "SAPHanaTopology", "Dummy", INSTANCE, ANY_CLONE),
             Agent(provider, "SAPHanaFilesystem", "Dummy", INSTANCE, ANY_CLONE),
@@ -84,15 +72,22 @@ SAP_HANA = Example(
 )
 
 
-def load(lab: Lab, system: int, change: str = "") -> str:
-    """Load a copy of the configuration into an empty cluster while the databases run; return the
-    result with the provider of RHEL. `change` edits the copy.
-    """
-    remove_configuration(lab)
-    for node, role in zip(lab.topology.nodes, SAP_HANA.roles, strict=True):
-        run(lab, node, f"echo {role} >{STATE.format(SAP_HANA.promotable)}")
-    run(lab, "n1", "\n".join([f"cp {SCENARIOS}/sap-hana* .", change, LOAD.splitlines()[system]]))
-    return repr(multi_region.of_cluster(lab)).replace("suse", "heartbeat")
+@contextmanager
+def applied(name: str, agents: Path, system: int, more_keys: str = "") -> Iterator[Cluster]:
+    """Apply the page's file to a new cluster whose databases run, with the agents of a system."""
+    with three_zones(lab_name(name), nodes=2, agents=agents, volumes=["data"]) as lab:
+        install(lab, tuple(one for one in SAP_HANA.agents if one.provider == PROVIDERS[system]))
+        sap.add_directory(lab, "/hana")
+        sap.add_hana_hook(lab)
+        remove_configuration(lab)
+        for node, role in zip(lab.topology.nodes, SAP_HANA.roles, strict=True):
+            run(lab, node, NO_START_AT_BOOT)
+            run(lab, node, "mkdir -p /hana/data/HA1 /hana/log/HA1; sync -f /hana")
+            run(lab, node, f"echo {role} >{STATE.format(SAP_HANA.promotable)}")
+        operator = Operator(lab)
+        operator.write_file("hana", definition(PAGE, "Set-up") + more_keys)
+        operator.apply("hana")
+        yield Cluster(lab, SAP_HANA)
 
 
 def manage(lab: Lab, system: int) -> None:
@@ -126,14 +121,8 @@ def wait_leads_to(lab: Lab, address: str, node: str) -> None:
 @pytest.fixture(scope="module")
 def cluster(agents: Path) -> Iterator[Cluster]:
     """Two nodes with the configuration for RHEL, before the cluster manages the databases."""
-    with three_zones(lab_name("sap_hana"), nodes=2, agents=agents, volumes=["data"]) as lab:
-        install(lab, SAP_HANA.agents)
-        sap.add_directory(lab, "/hana")
-        sap.add_hana_hook(lab)
-        for node in lab.topology.nodes:
-            run(lab, node, NO_START_AT_BOOT)
-            run(lab, node, "mkdir -p /hana/data/HA1 /hana/log/HA1; sync -f /hana")
-        yield Cluster(lab, SAP_HANA, load(lab, RHEL))
+    with applied("sap_hana", agents, RHEL) as made:
+        yield made
 
 
 def test_running_database_is_not_restarted(cluster: Cluster) -> None:
@@ -148,8 +137,8 @@ def test_running_database_is_not_restarted(cluster: Cluster) -> None:
 
 
 def test_settings_are_complete(cluster: Cluster) -> None:
-    """The script makes the XML file's configuration, and no check finds anything to improve."""
-    assert cluster.made_by_pcs == repr(multi_region.of_file(SAP_HANA.name))
+    """The cluster is what the file says, and no check finds anything to improve."""
+    assert Operator(cluster.lab).plan("hana").returncode == SAME
     active = cluster.wait_settled()
     checked = cluster.lab.exec(active, "crm_verify", "--live-check", "--verbose")
     assert checked.stdout + checked.stderr == ""
@@ -256,7 +245,7 @@ def test_address_for_reading(cluster: Cluster) -> None:
     cloud = Ec2(lab)
     for table in cloud.targets():
         cloud.change_route("Create", table, f"{READ}/32", cloud.eni(active))
-    run(lab, "n1", ADD_READ[RHEL])
+    run(lab, "n1", ADD_READ)
     wait_leads_to(lab, READ, standby)
     lab.kill(standby)
     wait_leads_to(lab, READ, active)
@@ -265,28 +254,16 @@ def test_address_for_reading(cluster: Cluster) -> None:
     wait_leads_to(lab, READ, standby)
 
 
-def test_crm_makes_the_same_configuration(cluster: Cluster) -> None:
-    """Only the provider of SAP HANA's agents differs: suse instead of heartbeat."""
-    assert load(cluster.lab, SLES) == cluster.made_by_pcs
-    manage(cluster.lab, SLES)
-    cluster.wait_settled("n1")
-    cloud = Ec2(cluster.lab)
-    cloud.move_routes("n1", f"{READ}/32")
-    run(cluster.lab, "n1", ADD_READ[SLES])
-    wait_leads_to(cluster.lab, READ, "n2")
-
-
-def test_successor(cluster: Cluster) -> None:
-    """The page's steps make the same working configuration on both systems."""
-    lab = cluster.lab
-    (rename,) = commands(PAGE, "With a successor")
-    made = []
-    for system in (RHEL, SLES):
-        renamed = load(lab, system, rename)
-        assert renamed == cluster.made_by_pcs.replace("'SAPHana'", "'SAPHanaController'")
-        run(lab, "n1", ADD_SHARED_CHECK[system])
-        made.append(pformat(multi_region.of_cluster(lab)).replace("suse", "heartbeat"))
-        manage(lab, system)
+@pytest.mark.own_lab
+def test_successor_on_sles(agents: Path) -> None:
+    """`apply` finds the agents under the provider suse."""
+    with applied("sap_angi", agents, SLES, "    hana-agent: SAPHanaController\n") as cluster:
+        lab = cluster.lab
+        run(lab, "n1", ADD_SHARED_CHECK)
+        manage(lab, SLES)
         cluster.wait_settled("n1")
+        used = {
+            one.get("resource_agent") for one in lab.cluster().iterfind(".//resource[@id='hana']")
+        }
+        assert used == {"ocf:suse:SAPHanaController"}
         assert len(lab.cluster().findall(".//resource[@id='shared-check'][@role='Started']")) == 2
-    assert made[RHEL] == made[SLES]
