@@ -17,7 +17,8 @@ from lab.state import REPOSITORY
 
 DOCS = REPOSITORY / "docs"
 DIFFERS = 2  # the exit status of `plan` for a file that it accepts
-LINE = re.compile(r"ocf-aws setup (--name [^`\n]+)")
+# A line with the placeholder NAME is no example.
+LINE = re.compile(r"ocf-aws setup (--name (?!NAME)[^`\n]+)")
 LINES = [line for page in english_pages() for line in LINE.findall(page.read_text())]
 
 
