@@ -2,6 +2,8 @@
 /* Read and write YAML with libyaml. */
 #include "definition/tree.h"
 
+#include "base/text.h"
+
 #include <yaml.h>
 
 /* Aliases can make a small text stand for a huge tree. */
@@ -91,6 +93,12 @@ next_event(struct reader *r)
     if (yaml_parser_parse(&r->parser, &r->event)) {
         return nullptr;
     }
+    /* The scanner has stopped at this character. */
+    if (p->error == YAML_SCANNER_ERROR && *p->buffer.pointer == '\t') {
+        return PROBLEM(r->t, "%zu: indent with spaces; YAML allows no tab here",
+                       "%zu: 字下げには半角スペースを使ってください。ここではタブを使えません",
+                       p->problem_mark.line + 1);
+    }
     if (p->error != YAML_READER_ERROR) {
         return PROBLEM(r->t, "%zu: this is not valid YAML: %s %s",
                        "%zu: YAML として正しくありません: %s %s", p->problem_mark.line + 1,
@@ -125,8 +133,11 @@ read_children(struct reader *r, int depth, struct tree *parent)
             const struct tree *earlier = find(parent, key.text);
 
             if (earlier != nullptr) {
+                char shown[128];
+
+                text_one_line(key.text, shown, sizeof(shown));
                 return REFUSE(r, "%1$s is given twice, first on line %2$zu",
-                              "%1$s が 2 回指定されています (最初は %2$zu 行目)", key.text,
+                              "%1$s が 2 回指定されています (最初は %2$zu 行目)", shown,
                               earlier->line);
             }
             PASS_PROBLEM(next_event(r));
