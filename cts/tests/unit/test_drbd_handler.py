@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The fence-peer handler that `ocf-aws setup` configures, on a CIB in a file.
+"""The fence-peer handler that `ocf-aws apply` configures, on a CIB in a file.
 
 The node states have the forms of all versions of Pacemaker, whichever is installed.
 cluster/test_drbd_fencing.py lets Pacemaker write them.
@@ -13,6 +13,7 @@ import xml.etree.ElementTree as ET
 import pytest
 from harness import drbd_handler
 from harness.agent_runner import BUILD
+from harness.definition import design
 from harness.drbd_handler import FAILED, FILES, PEER_IS_BANNED, PEER_IS_FENCED, WAITS
 from harness.multi_region import SCENARIOS
 
@@ -63,6 +64,16 @@ def fence(directory, version, more_stubs=""):
     cluster = f'unset() {{ builtin unset "$@"; export CIB_file={directory}/cib.xml; }}'
     stubs.write_text(drbd_handler.STUBS + NO_DAEMONS + more_stubs + cluster)
     return run(directory, *drbd_handler.command(version, "fence-peer", str(stubs)))
+
+
+@pytest.mark.parametrize("version", FILES)
+def test_new_disk_has_the_handlers_that_are_tested(tmp_path, version):
+    files = design(tmp_path, "--name db --service nginx --disk a=vol-1,b=vol-2 --clients ::/0")
+    new, tested = (
+        re.findall(r"^ *((?:fencing|(?:un)?fence-peer) .*)", text, re.MULTILINE)
+        for text in ((files / FILES[version]).read_text(), drbd_handler.configuration(version))
+    )
+    assert new == tested != []
 
 
 @pytest.mark.parametrize("version", FILES)
