@@ -8,7 +8,7 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 import pytest
-from harness.multi_region import SCENARIOS, of_file
+from harness.definition import TWO, design
 from harness.pages import section
 from lab.state import BUILD, REPOSITORY
 
@@ -114,43 +114,50 @@ def test_install_needs_sbd_without_disks(tmp_path: Path) -> None:
     assert not (tmp_path / DROP_IN).exists()
 
 
-@pytest.mark.parametrize("name", ["watchdog.xml", "watchdog-ec2.xml", "watchdog-crmsh.conf"])
+def cib_with(directory: Path, fencing: str, nodes: int = 2) -> ElementTree.Element:
+    more = "--quorum-device" if nodes == 2 else f"{TWO},c=10.0.6.10"
+    design(directory, f"--name web --service nginx --clients ::/0 --fencing {fencing} {more}")
+    return ElementTree.parse(directory / "cib.xml").getroot()
+
+
+def values_in(cib: ElementTree.Element, name: str) -> list[str]:
+    return [pair.attrib["value"] for pair in cib.iterfind(f".//nvpair[@name='{name}']")]
+
+
+@pytest.mark.parametrize(("fencing", "wait"), [("watchdog", []), ("ec2+watchdog", [10])])
 @pytest.mark.parametrize("nodes", [2, 3])
-def test_properties_in_the_files_are_the_calculated_ones(name: str, nodes: int) -> None:
-    text = (SCENARIOS / name).read_text()
-    found = re.findall(r'(stonith-(?:watchdog-)?timeout)(?:=|" value=")(\w+)', text)
-    wanted = values(f"nodes={nodes}")
-    assert found == [
-        ("stonith-watchdog-timeout", str(wanted["stonith_watchdog_timeout"])),
-        ("stonith-timeout", str(wanted["stonith_timeout"])),
-    ]
+def test_properties_of_a_new_cluster_are_the_calculated_ones(
+    fencing: str, wait: list[int], nodes: int, tmp_path: Path
+) -> None:
+    cib = cib_with(tmp_path, fencing, nodes)
+    assert values_in(cib, "next_level_after") == [f"{one}s" for one in wait]
+    wanted = values(f"nodes={nodes}", *(f"next_level_after={one}" for one in wait))
+    for name in ("stonith-watchdog-timeout", "stonith-timeout"):
+        assert values_in(cib, name) == [str(wanted[name.replace("-", "_")])]
 
 
-def test_file_of_corosync_has_the_calculated_values_and_the_file_of_the_resource() -> None:
-    text = (SCENARIOS / "watchdog-corosync.conf").read_text()
+def test_file_of_corosync_has_the_calculated_values_and_the_file_of_the_resource(
+    tmp_path: Path,
+) -> None:
+    text = (REPOSITORY / "xml/examples/watchdog-corosync.conf").read_text()
     found = dict(re.findall(r"^ +(\w+): (.*)$", text, re.MULTILINE))
     wanted = values()
     assert int(found["token"]) == wanted["token"]
     assert int(found["timeout"]) == int(found["sync_timeout"]) == wanted["device_timeout_ms"]
-    state = ElementTree.parse(SCENARIOS / "watchdog.xml").find(".//nvpair[@name='state']")
-    assert state is not None
-    assert found["exec_active"] == f"/usr/bin/test -e {state.get('value')}"
+    (state,) = values_in(cib_with(tmp_path, "watchdog"), "state")
+    assert found["exec_active"] == f"/usr/bin/test -e {state}"
 
 
-def test_all_files_give_ec2_the_same_time() -> None:
-    text = "".join(path.read_text() for path in SCENARIOS.glob("watchdog-ec2*"))
-    assert set(re.findall(r'next_level_after(?:=|" value=")(\d+)', text)) == {"10"}
-
-
-def test_both_levels_only_add_to_the_closed_network() -> None:
-    tag, attributes, sections = of_file("watchdog-ec2")
-    of_devices = {("class", "stonith"), ("then", "fence")}
-    shared = [
-        (name, more, [child for child in children if not of_devices & set(child[1])])
-        for name, more, children in sections
-        if name != "fencing-topology"
-    ]
-    assert (tag, attributes, shared) == of_file("watchdog")
+def test_both_levels_only_add_to_the_closed_network(tmp_path: Path) -> None:
+    one, both = (
+        {
+            ElementTree.tostring(pair).strip()
+            for pair in cib_with(tmp_path / name, name).iter("nvpair")
+            if "-setup-" not in pair.attrib["name"]
+        }
+        for name in ("watchdog", "ec2+watchdog")
+    )
+    assert one < both
 
 
 def seconds_in_table(page: str, title: str, token_ms: int) -> list[int | None]:
