@@ -58,6 +58,12 @@ NOT_RUN = {
     "has a test of its own here": (UNBLOCK,),
     "is run by test_copies.py": ("corosync-cfgtool -R", "crm_node --force --remove"),
     "is run by test_setup_pages.py": ("ocf-aws setup --name",),
+    "needs a service of a file; see test_apply.py": (
+        "ocf-aws apply",
+        "ocf-aws plan",
+        "ocf-aws remove",
+        "ocf-aws rotate",
+    ),
     "is a message": ("attrd_updater shows", "crm_resource returned"),
     "is run by test_crmsh_pages.py or test_documented_commands.py, for one of the nodes": (
         "crm node clearstate",
@@ -71,7 +77,9 @@ NOT_RUN = {
 NAMES = {
     "crm resource trace",
     "crm_resource --validate",
+    "ocf-aws node-job",
     "ocf-aws setup",
+    "ocf-aws setup OPTION...",
     "pcs cluster node remove",
     "pcs host auth",
     "pcs resource update",
