@@ -93,7 +93,6 @@ BEFORE = {
     "ocf-aws status --from=FILE": "ocf-aws report >/tmp/report",
     "crm_resource -r vip --force-check": ALL_ON_N1 + "crm_resource -r vip --force-start",
     "swanctl --list-sas": "systemctl start strongswan",
-    "pcs constraint delete db-not-here": "pcs constraint location add db-not-here web n1 1",
     "pcs tag remove TAG": "pcs tag create TAG vip",
 }
 # Corosync's package has the directory, which `pcs config` reads.
