@@ -80,7 +80,7 @@ def in_maintenance(lab: Lab, package: Path, blocks: list[str]) -> None:
 
 
 def assert_disk_is_current(lab: Lab, prefix: str) -> None:
-    """Compare a converted PostgreSQL on the disk db with what `setup` writes today."""
+    """Compare a converted PostgreSQL on the disk db with what `apply` makes today."""
     now = cib(lab, "n1")
     assert now.find(f".//primitive[@id='{prefix}drbd'][@provider='ocf-aws']") is not None
     database = now.find(f".//primitive[@id='{prefix}postgres'][@provider='aws']")

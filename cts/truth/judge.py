@@ -93,7 +93,7 @@ _REMOVES_CONSTRAINT = re.compile(
 def alarms_during_work(reading: Reading, unprepared: str | None = None) -> Iterator[str]:
     """Yield what must not be said while an operator follows the manual.
 
-    Findings about the node `unprepared` are true: it has joined, and the scripts have not run yet.
+    Findings about the node `unprepared` are true: it has joined, and `apply` has not run yet.
     """
     for one in reading.problems:
         if unprepared is not None and unprepared in (one["node"], one["on"]):

@@ -63,7 +63,7 @@ http {
 END
 echo "server { listen $port; root $dir/html; }" >$dir/sites/site.conf
 """
-# `setup` makes the database. The first run after that keeps its settings, and later ones restore them.
+# `apply` makes the database. The first run after that keeps its settings, and later ones restore them.
 _POSTGRESQL = """
 [ -e $dir/postgresql.conf ] || exit 0
 mkdir -p /srv/settings

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""`ocf-aws history` in a cluster that `setup` has made. The tests build on each other."""
+"""`ocf-aws history` in a cluster that `apply` has made. The tests build on each other."""
 
 import json
 import time
