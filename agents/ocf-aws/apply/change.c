@@ -42,6 +42,19 @@ change_add_line(const struct change *c, char sign, bool is_detail, const char *t
     APPEND(c->effects->lines, ((struct plan_line){c->service, "", sign, text, is_detail}));
 }
 
+struct plan_line
+change_line_of_value(const char *service, const char *what, struct transition value)
+{
+    if (!is_set(value.from)) {
+        return (struct plan_line){service, "", '+', .text = pool_format("%s %s", what, value.to)};
+    }
+    if (!is_set(value.to)) {
+        return (struct plan_line){service, "", '-', .text = pool_format("%s %s", what, value.from)};
+    }
+    return (struct plan_line){service, "", '~',
+                              .text = pool_format("%s %s -> %s", what, value.from, value.to)};
+}
+
 void
 change_show(const struct change *c, char sign, const struct xml_node *n)
 {

@@ -15,6 +15,12 @@ struct plan_line {
     bool is_detail; /* it follows from another line */
 };
 
+/* A value before and after a change; "" stands for none. */
+struct transition {
+    const char *from;
+    const char *to;
+};
+
 /* What the changes of all services add up to. */
 struct effects {
     struct {
@@ -52,6 +58,10 @@ void change_begin(struct change *c, const struct design *old, const struct desig
 void change_done(struct change *c);
 
 void change_add_line(const struct change *c, char sign, bool is_detail, const char *text);
+
+/*! \brief Return the line for a value that comes, changes or goes. */
+struct plan_line change_line_of_value(const char *service, const char *what,
+                                      struct transition value);
 
 /*! \brief Add the line for a resource or constraint. */
 void change_show(const struct change *c, char sign, const struct xml_node *n);

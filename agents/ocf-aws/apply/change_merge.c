@@ -29,23 +29,17 @@ leave(const struct change *c, const char *what)
 }
 
 static void
-show_value(const struct change *c, const char *what, const char *const values[static 2],
-           bool is_planned)
+show_value(const struct change *c, const char *what, struct transition value, bool is_planned)
 {
-    const char *from = values[0];
-    const char *to = values[1];
+    value.from = is_set(value.from) ? shell_word(value.from) : "";
+    value.to = is_set(value.to) ? shell_word(value.to) : "";
+    struct plan_line line = change_line_of_value(c->service, what, value);
 
-    change_add_line(c,
-                    !is_set(from) ? '+'
-                    : !is_set(to) ? '-'
-                                  : '~',
-                    c->has_new_keys && is_planned,
-                    is_set(from) && is_set(to)
-                        ? pool_format("%s %s -> %s", what, shell_word(from), shell_word(to))
-                        : pool_format("%s %s", what, shell_word(or_else(from, to))));
+    line.is_detail = c->has_new_keys && is_planned;
+    APPEND(c->effects->lines, line);
 }
 
-#define VALUES(from, to) ((const char *const[]){(from), (to)})
+#define VALUES(from, to) ((struct transition){(from), (to)})
 
 static const char *
 merge_pair(const struct change *c, const struct versions *v, const char *tag, const char *name)

@@ -104,15 +104,9 @@ show_keys(struct change *c, const struct design *d)
                      d->definition->given[id] != nullptr ? pool_format("%s %s", name, wanted) : "");
         } else if (design_changes(d, id) &&
                    (keys[id].topic != TOPIC_TIMES || !is_in_force(c, id))) {
-            const char *old = values_text(&d->old->v, id);
+            const struct transition value = {values_text(&d->old->v, id), wanted};
 
-            change_add_line(c,
-                            !is_set(old)      ? '+'
-                            : !is_set(wanted) ? '-'
-                                              : '~',
-                            false,
-                            pool_format("%s %s%s%s", name, old,
-                                        is_set(old) && is_set(wanted) ? " -> " : "", wanted));
+            APPEND(c->effects->lines, change_line_of_value(c->service, name, value));
             c->has_new_keys = true;
         }
     }
@@ -185,13 +179,7 @@ plan_notification(struct system *s, struct definitions all, enum key_id key)
             key_name(key), owner, live);
     }
     APPEND(s->effects.lines,
-           ((struct plan_line){"cluster", "",
-                               !is_set(live)     ? '+'
-                               : !is_set(wanted) ? '-'
-                                                 : '~',
-                               .text = pool_format("%s %s%s%s", key_name(key), live,
-                                                   is_set(live) && is_set(wanted) ? " -> " : "",
-                                                   wanted)}));
+           change_line_of_value("cluster", key_name(key), (struct transition){live, wanted}));
     change_set_pair(health, "instance_attributes", parameter, wanted);
     return nullptr;
 }

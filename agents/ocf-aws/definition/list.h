@@ -23,7 +23,7 @@ struct map {
 
 /* Let `item` point to each item of a struct that has `items` and `n`. */
 #define EACH(item, all)                                                                            \
-    for (typeof_unqual((all).items) item = (all).items; (item) < (all).items + (all).n; (item)++)
+    for (typeof_unqual((all).items)(item) = (all).items; (item) < (all).items + (all).n; (item)++)
 
 /* Append an item to such a struct. Pointers to its items then lead to the old copy. */
 #define APPEND(all, item)                                                                          \
