@@ -27,7 +27,11 @@ from harness.workstation import connected
 SCRIPT_S = 1200
 HOME = "/root"
 SAME, REFUSED, DIFFERS, WRONG_CALL = range(4)  # exit statuses of plan
+INCOMPLETE = 2  # the exit status of apply and remove if they fail after a change
 ACKNOWLEDGED = "/tmp/acknowledged"
+# With this cibadmin the nodes get prepared, but the cluster does not get the service.
+REFUSING_CIBADMIN = """[ "$1" != --patch ] || ! grep -q '<primitive' "$3" || exit 1
+exec /usr/sbin/cibadmin "$@" """
 _FORM = """
 printf %s "$1" >/etc/corosync/corosync.conf
 (umask 077 && printf %s "$2" >/etc/corosync/authkey)
@@ -183,8 +187,26 @@ class Operator:
 
     def try_apply(self, name: str, *options: str) -> subprocess.CompletedProcess:
         """Apply the file on the first node, which may fail."""
-        argv = ["apply", "--yes", file_of(name), "--output", name, *options]
-        return self.attempt(self.nodes[0], "ocf-aws", *argv)
+        first = self.nodes[0]
+        argv = ["ocf-aws", "apply", "--yes", file_of(name), "--output", name, *options]
+        if not self.lab.topology.has_machines:
+            return self.attempt(first, *argv)
+
+        def primitives() -> set[str]:
+            query = ["cibadmin", "--query", "--scope", "resources"]
+            text = self.lab.exec(first, *query, check=False).stdout
+            return set(re.findall(r'<primitive [^>]*\bid="([^"]+)"', text))
+
+        known = primitives()
+        with ThreadPoolExecutor() as pool:
+            command = pool.submit(self.attempt, first, *argv)
+            # The first monitors run while apply still waits for the last start.
+            while not command.done():
+                until(lambda: command.done() or primitives() - known, SCRIPT_S, "resources", 5)
+                if (present := primitives()) - known:
+                    machines.stretch_cluster(self.lab, first, known)
+                    known.update(present)
+            return command.result()
 
     def remove(self, name: str) -> str:
         """Remove a service, and give the desk the aws.sh that takes --remove."""
@@ -194,26 +216,9 @@ class Operator:
 
     def apply(self, name: str, *options: str) -> str:
         """Apply the file, and give the desk the aws.sh that takes --revoke."""
-        first = self.nodes[0]
-
-        def primitives() -> set[str]:
-            query = ["cibadmin", "--query", "--scope", "resources"]
-            text = self.lab.exec(first, *query, check=False).stdout
-            return set(re.findall(r'<primitive [^>]*\bid="([^"]+)"', text))
-
-        must_stretch = self.lab.topology.has_machines
-        known = primitives() if must_stretch else set()
-        with ThreadPoolExecutor() as pool:
-            command = pool.submit(self.try_apply, name, *options)
-            # The first monitors run while apply still waits for the last start.
-            while must_stretch and not command.done():
-                until(lambda: command.done() or primitives() - known, SCRIPT_S, "resources", 5)
-                if (present := primitives()) - known:
-                    machines.stretch_cluster(self.lab, first, known)
-                    known |= present
-            done = command.result()
+        done = self.try_apply(name, *options)
         assert done.returncode == 0, done.stdout
-        self.copy_files(f"{name}/aws.sh", self.desk, source=first)
+        self.copy_files(f"{name}/aws.sh", self.desk, source=self.nodes[0])
         return done.stdout
 
     def protect(self, name: str, *options: str) -> None:
@@ -259,9 +264,17 @@ class Operator:
             assert run.played()
 
 
-def complaints(output: str) -> list[str]:
-    """Return the lines in which pcs, crmsh or a tool of Pacemaker finds fault with something."""
-    return re.findall(r"^.*(?:warning|error|deprecat).*$", output, re.IGNORECASE | re.MULTILINE)
+def leave_basics(operator: Operator) -> None:
+    """Give a cluster fencing and instance-health, which stay when their first service is removed."""
+    commands = ["--start=touch /run/first", "--stop=rm -f /run/first", "--check=test -e /run/first"]
+    operator.write_files("first", "--service=scripts", *commands)
+    operator.apply("first")
+    operator.remove("first")
+
+
+def changes(output: str) -> list[str]:
+    """Return the lines of a plan that name a change."""
+    return re.findall(r"^[-+~] .*", output, re.MULTILINE)
 
 
 def served_by(lab: Lab, client: str, url: str) -> str:

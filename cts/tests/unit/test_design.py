@@ -258,7 +258,7 @@ def cib_of(directory, options):
     ],
 )
 def test_disk_has_the_labels_of_its_service(service, wanted, tmp_path):
-    """cluster/test_setup_node_script.py runs the steps that turn `labels` into rules of SELinux."""
+    """cluster/test_node_steps.py runs the steps that turn `labels` into rules of SELinux."""
     options = options_of(service, "disk", "ec2", ["--ip"])
     files = design(tmp_path, options, "--directory", "/data", "--import", "/old")
     variables = dict(one.split("=", 1) for one in shlex.split((files / "variables").read_text()))

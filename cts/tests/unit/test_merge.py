@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """What `apply`, `remove` and `export` make of a cluster that has services, on a CIB in a file.
 
-cluster/test_setup_changing.py has the whole commands in a real cluster.
+cluster/test_changing_services.py has the whole commands in a real cluster.
 """
 
 import json

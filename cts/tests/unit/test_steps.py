@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The steps that `apply` runs on the nodes, with a CIB in a file and a directory for the disk.
 
-cluster/test_setup_disk_script.py has the whole scripts.
+cluster/test_disk_steps.py has the whole commands.
 """
 
 import configparser

@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""`ocf-aws setup` with a replicated disk, on machines: from a formed cluster to a failover."""
+"""Systems with a replicated disk, on machines: from a formed cluster to a failover."""
 
 import contextlib
+import re
 from pathlib import Path
 
 import pytest
@@ -42,9 +43,10 @@ def two_machines(name, drawn, scenario=None, **options):
 
 
 def refusal(operator, node, name):
-    done = operator.lab.exec(node, "sh", f"{setup.HOME}/{name}/node.sh", check=False)
-    assert done.returncode == 1
-    return done.stderr
+    """Return the line in which a node refuses the file."""
+    done = operator.try_apply(name)
+    assert done.returncode == setup.REFUSED
+    return re.search(rf"\b{name}: {node}: (.*)", done.stdout)[1]
 
 
 def check_unit_is_spared(operator, name, unit, add_data, lister):
@@ -52,6 +54,7 @@ def check_unit_is_spared(operator, name, unit, add_data, lister):
     the program that would list the data fails.
     """
     lab, node = operator.lab, operator.nodes[1]
+    operator.run_aws(name)
     run(lab, f"{add_data}; ln -s /bin/false /usr/local/sbin/{lister}", node)
     assert f"cannot tell which data the unit {unit} serves" in refusal(operator, node, name)
     run(lab, f"rm /usr/local/sbin/{lister}", node)
@@ -91,8 +94,7 @@ def test_postgresql_with_existing_data(tmp_path):
         # A refused volume does not cost an outage.
         run(lab, "pg_isready", first)
 
-        operator.run_files(drawn.name, "pcs")
-        operator.run_on_nodes(drawn.name, "pcs")
+        operator.run_files(drawn.name)
         psql = f"psql 'host={drawn.ip} dbname=postgres user=shop password=secret connect_timeout=5'"
         read = f"{psql} -Atc 'SELECT n FROM t'"
         assert lab.exec("client", "sh", "-c", read).stdout == "42\n"
@@ -117,7 +119,7 @@ def test_mariadb(tmp_path):
             GRANT ALL ON shop.* TO shop IDENTIFIED BY 'secret'"""
         operator.write_files(drawn.name, "--service", "mariadb", "--ip", drawn.ip, disk)
         check_unit_is_spared(operator, drawn.name, "mariadb", f'mysql -e "{schema}"', "find")
-        operator.run_files(drawn.name, "crm")
+        operator.run_files(drawn.name)
         local = ["mysql", f"--defaults-file=/srv/{drawn.name}/my.cnf", "-e"]
         lab.exec(operator.active(f"{drawn.name}-vip"), *local, schema)
         sql = f"mariadb --connect-timeout=5 -h {drawn.ip} -ushop -psecret -N shop -e"
@@ -132,7 +134,7 @@ def test_nfs(tmp_path):
         machines.as_installed(lab, "nfs-server")
         operator.write_files("nfs", "--service", "nfs", "--ip", VIP, "--clients=10.0.0.0/16", disk)
         check_unit_is_spared(operator, "nfs", "nfs-server", "exportfs 10.0.0.0/16:/opt", "exportfs")
-        operator.run_files("nfs", "xml")
+        operator.run_files("nfs")
         active = operator.active("nfs-address")
         (heir,) = set(operator.nodes) - {active}
         with nfs_client.writing(lab, tmp_path / "written") as client:
@@ -142,15 +144,15 @@ def test_nfs(tmp_path):
             assert client.losses(heir) == []
 
 
-@pytest.mark.parametrize("form", ["pcs", "crm"])
-def test_own_service_behind_a_transit_gateway(form, tmp_path):
+@pytest.mark.parametrize("kind", ["scripts", "unit"])
+def test_own_service_behind_a_transit_gateway(kind, tmp_path):
     """System 2, once with scripts and once with a unit."""
     drawn, scenario = draw(), neighbourhood.around(SCENARIOS["three-zones"](2))
-    with two_machines(f"setup2{form}", drawn, scenario) as (operator, disk):
+    with two_machines(f"setup2{kind[0]}", drawn, scenario) as (operator, disk):
         lab = operator.lab
         for node in operator.nodes:
             machines.copy(lab, Path(setup_job_server.__file__), node, "/opt/jobs.py")
-        if form == "pcs":
+        if kind == "scripts":
             service = ["scripts", "--start=python3 /opt/jobs.py 8100 /srv/jobs &", "--stop=true"]
         else:
             service = ["systemd:jobs"]
@@ -158,7 +160,7 @@ def test_own_service_behind_a_transit_gateway(form, tmp_path):
         hub = lab.control.topology()["regions"][REGION]["transit_gateways"]["hub"]["id"]
         options = f"""--user nobody --check-url http://localhost:8100/ {disk} --directory /srv/jobs
             --ip {drawn.ip} --transit-gateway {hub} --clients 10.2.0.0/16"""
-        operator.protect(drawn.name, form, "--service", *service, *options.split())
+        operator.protect(drawn.name, "--service", *service, *options.split())
         curl = f"curl -sf --max-time 5 http://{drawn.ip}:8100"
         check_shut_out(lab, drawn.ip, 8100)
         with (
@@ -184,11 +186,13 @@ def test_samba_by_name(tmp_path):
         operator.write_files(drawn.name, *options.split())
         share = "printf '[old]\\npath = /opt\\n' >>/etc/samba/smb.conf"
         check_unit_is_spared(operator, drawn.name, "smbd", share, "testparm")
-        operator.run_files(drawn.name, "xml")
+        operator.run_files(drawn.name)
         active = operator.active(f"{drawn.name}-name")
         run(lab, f"echo 'sync always = yes' >>/srv/{drawn.name}/smb.conf; sync", active)
         run(lab, f"smbcontrol -s /srv/{drawn.name}/smb.conf smbd reload-config", active)
-        password = lab.exec(active, "cat", f"{setup.HOME}/{drawn.name}/password").stdout.strip()
+        password = lab.exec(
+            operator.nodes[0], "cat", f"/etc/ocf-aws/{drawn.name}.password"
+        ).stdout.strip()
         smb = f"smbclient -t 5 //{host}/{drawn.name} -U office%{password} -c"
         write = setup.writer(f'{smb} "put /etc/hostname $n" >/dev/null')
         operator.accept(tmp_path, "client", write)
@@ -201,7 +205,7 @@ def test_replaced_node_can_take_over():
     drawn = draw()
     with two_machines("setupnew", drawn) as (operator, disk):
         lab, vip = operator.lab, f"{drawn.name}-vip"
-        operator.protect(drawn.name, "xml", "--service", "postgresql", "--ip", drawn.ip, disk)
+        operator.protect(drawn.name, "--service", "postgresql", "--ip", drawn.ip, disk)
         active = operator.active(vip)
         (new,) = set(operator.nodes) - {active}
         psql = ["runuser", "-u", "postgres", "--", "psql", "-h", "/tmp", "-Atc"]
@@ -214,9 +218,9 @@ def test_replaced_node_can_take_over():
         setup.join(lab, lab.name, new)
         setup.wait_formed(lab)
         run(lab, "crm_resource --wait", active)
-        operator.copy_files(drawn.name, new, source=active)
+        # The first node may be the new one. It then gets the keys from the cluster.
         ids = (f"{one}={volume_ids.current(lab.files, one, volume.DATA)}" for one in operator.nodes)
-        operator.protect(drawn.name, "xml", f"--disk={','.join(ids)}")
+        operator.protect(drawn.name, f"--disk={','.join(ids)}")
         assert lab.exec(active, *psql, "SELECT pg_postmaster_start_time()").stdout == started
 
         lab.kill(active)

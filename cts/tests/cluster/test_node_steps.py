@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""What node.sh refuses, plans and changes, also on systems that the lab lacks: with PGDG's units, and with SELinux.
+"""What `apply` refuses, plans and changes on a node, also with PGDG's units and with SELinux, which the lab lacks.
 
-The cluster and PostgreSQL are real. systemctl and the tools of SELinux are stand-ins that record their calls, so
-these tests show what the scripts ask for and when, but not that a policy then allows the service to run.
+The cluster and PostgreSQL are real. On the first node, systemctl and the tools of SELinux are stand-ins that record
+their calls, so these tests show what the steps ask for and when, but not that a policy then allows the service to run.
 """
 
 import re
@@ -12,9 +12,9 @@ from harness import setup
 from harness.clusters import logged_lab
 from harness.lab_names import lab_name
 from harness.replicated_postgresql import wait_healthy
-from harness.setup import draw, formed
+from harness.setup import DIFFERS, INCOMPLETE, REFUSED
 from lab.state import until
-from lab.topology import SCENARIOS, VIP
+from lab.topology import REGION, VIP
 
 CALLS = "/run/test/calls"
 REPLICATION = "--service postgresql --data replication"
@@ -52,6 +52,10 @@ SELINUX = {
         [ ! -e "$path" ] || echo "restorecon $path$([ ! -e "$path/PG_VERSION" ] || echo ' with data')"
         done >>/run/test/calls""",
 }
+FORGET = """
+ocf-aws remove --yes db --output /run/test || [ $? = 3 ]
+crm_attribute --name db-setup-left-data --delete
+"""
 RESET = """
 for data in /srv/old /srv/postgresql; do
     [ ! -e $data/postmaster.pid ] || runuser -u postgres -- "$0/pg_ctl" -D $data -m immediate stop
@@ -68,11 +72,17 @@ class Node:
     """The first node of a cluster without resources."""
 
     def __init__(self, lab):
-        self.lab, self.name = lab, next(iter(lab.topology.nodes))
+        self.lab, self.name = lab, "n1"
         self.programs = self.sh("ls -d /usr/lib/postgresql/*/bin | sort -V | tail -n 1").strip()
 
     def sh(self, script, *arguments):
-        return self.lab.exec(self.name, "sh", "-ec", f"cd /; {script}", *arguments).stdout
+        return self.lab.exec(
+            self.name, "sh", "-ec", f"cd /; {script}", *arguments, timeout_s=setup.SCRIPT_S
+        ).stdout
+
+    def on_each(self, script, *arguments):
+        for name in self.lab.topology.nodes:
+            self.lab.exec(name, "sh", "-ec", f"cd /; {script}", *arguments)
 
     def install(self, name, script):
         self.sh(
@@ -87,10 +97,8 @@ class Node:
                 {self.programs}/psql -h /tmp -c "CREATE TABLE t (n int)"'
             echo "{unit} $(head -n 1 {OLD_DATA}/postmaster.pid)" >>/run/test/units""")
 
-    def prepare(self, options, *arguments):
-        """Run `setup`, and then its node.sh."""
-        self.sh(f"cd /run/test; ocf-aws setup --name db --ip 10.1.0.10 {options}")
-        return self.run(*arguments)
+    def write(self, options):
+        self.sh(f"cd /run/test; ocf-aws setup --name db --ip {VIP} {options}")
 
     def files(self):
         places = (
@@ -98,31 +106,52 @@ class Node:
         )
         return self.sh(f"find {places} -type f ! -path '*/removed/*' -printf '%p %C@\\n'")
 
-    def run(self, *arguments):
-        script = f"PATH=/run/test/bin:$PATH sh /run/test/db/node.sh {' '.join(arguments)}"
-        return self.lab.exec(self.name, "sh", "-c", script, check=False)
+    def ocf_aws(self, arguments, code=0):
+        script = f"cd /run/test; PATH=/run/test/bin:$PATH ocf-aws {arguments} 2>&1"
+        done = self.lab.exec(self.name, "sh", "-c", script, check=False, timeout_s=setup.SCRIPT_S)
+        assert done.returncode == code, done.stdout
+        return done.stdout
+
+    def plan(self, code=DIFFERS):
+        return self.ocf_aws("plan db.yaml", code)
+
+    def apply(self, code=0):
+        return self.ocf_aws("apply --yes db.yaml", code)
+
+    def prepare(self, options):
+        """Apply a service, but let the cluster refuse it."""
+        self.write(options)
+        self.install("cibadmin", setup.REFUSING_CIBADMIN)
+        said = self.apply(INCOMPLETE)
+        self.sh("rm /run/test/bin/cibadmin")
+        assert "the cluster has not taken the change" in said
+        return said
 
     def calls(self):
         return self.sh(f"cat {CALLS}").splitlines()
 
     def assert_refuses(self, options, message):
+        self.write(options)
         before = self.files(), self.sh("ls /srv")
-        done = self.prepare(options)
-        assert message in done.stderr
-        assert done.returncode == 1
+        assert message in self.apply(REFUSED)
         assert self.calls() == []
         assert (self.files(), self.sh("ls /srv")) == before
 
 
 @pytest.fixture(scope="module")
 def first(agents):
-    with formed(lab_name("nodesh"), SCENARIOS["textbook"](2), draw(), agents=agents) as lab:
+    """An earlier service has left fencing and instance-health. AWS has the routes and the role."""
+    with logged_lab(lab_name("steps"), agents=agents, with_cluster=False) as lab:
+        setup.form_all(lab)
+        setup.wait_formed(lab)
+        setup.leave_basics(setup.Operator(lab))
         yield Node(lab)
 
 
 @pytest.fixture
 def node(first):
-    first.sh(RESET, first.programs)
+    first.sh(FORGET)
+    first.on_each(RESET, first.programs)
     first.install("systemctl", SYSTEMCTL)
     return first
 
@@ -135,8 +164,7 @@ def test_unit_with_data_keeps_running(node, unit):
 
 def test_only_units_of_the_service_are_left_to_the_cluster(node):
     node.sh("printf '%s 0\\n' postgresql-17 postgresql-exporter mariadb >/run/test/units")
-    done = node.prepare(REPLICATION)
-    assert done.returncode == 0, done.stderr
+    node.prepare(REPLICATION)
     assert node.calls() == ["systemctl disable postgresql-17"]
 
 
@@ -151,9 +179,10 @@ def test_old_postgresql_is_refused_before_any_change(node, version):
 def test_import_of_another_version_is_refused_before_any_change(node):
     node.start_unit("postgresql")
     node.sh(f"echo 14 >{OLD_DATA}/PG_VERSION")
-    done = node.prepare(f"{REPLICATION} --import {OLD_DATA}")
+    node.write(f"{REPLICATION} --import {OLD_DATA}")
+    said = node.apply(REFUSED)
     node.sh(f"cp {OLD_DATA}/base/1/PG_VERSION {OLD_DATA}")
-    assert "is of PostgreSQL 14" in done.stderr
+    assert "is of PostgreSQL 14" in said
     assert node.calls() == []
 
 
@@ -185,7 +214,7 @@ def test_instance_store_is_refused(node):
     [
         ("--check true", "the checks find the service on"),
         ("--check-port 5432", "the checks find the service on"),
-        ("--check 'nc -z 10.1.0.10 80'", "--check names 10.1.0.10"),
+        ("--check 'nc -z 10.1.0.10 80'", "check names 10.1.0.10"),
     ],
     ids=["always-passes", "port-of-another-program", "address-of-the-service"],
 )
@@ -196,14 +225,13 @@ def test_check_that_would_get_a_standby_fenced_is_refused(node, check, message):
     node.assert_refuses(options, message)
 
 
-def test_running_service_allows_a_dry_run_and_is_accepted_once_stopped(node):
-    check = "--check 'test -e /run/test/10.1.0.100'"
+def test_running_service_is_planned_and_is_accepted_once_stopped(node):
     node.sh("touch /run/test/10.1.0.100")
-    done = node.prepare(f"--service scripts --start true --stop true {check}", "--dry-run")
-    assert (done.returncode, "note: the checks find the service" in done.stdout) == (0, True)
+    node.write("--service scripts --start true --stop true --check 'test -e /run/test/10.1.0.100'")
+    said = node.plan(REFUSED)
+    assert "+ db " in said and "the checks find the service on n1" in said
     node.sh("rm /run/test/10.1.0.100")
-    done = node.run()
-    assert done.returncode == 0, done.stderr
+    node.plan()
 
 
 def test_password_that_crmsh_sets_is_refused(node):
@@ -211,59 +239,66 @@ def test_password_that_crmsh_sets_is_refused(node):
     node.assert_refuses("--service nginx", "passwd hacluster")
 
 
-def test_files_of_another_cluster_with_the_same_node_names_are_refused(node):
+@pytest.mark.parametrize(
+    ("old", "new", "message"),
+    [
+        ("=10.0.", "=10.9.", "nodes is n1=10.9."),
+        (REGION, "eu-west-1", "region is eu-west-1, but this cluster is"),
+        ("--region", "--cluster-name other --region", "cluster-name is other, but this cluster is"),
+    ],
+    ids=["nodes", "region", "name"],
+)
+def test_file_of_another_cluster_with_the_same_node_names_is_refused(node, old, new, message):
     nodes = ",".join(f"{name}={one.enis[0].ip}" for name, one in node.lab.topology.nodes.items())
-    options = f"--service nginx --region eu-west-1 --clients 10.0.0.0/8 --nodes {nodes}"
-    node.assert_refuses(options.replace("=10.0.", "=10.9."), "which this one lacks")
-    node.assert_refuses(f"{options} --cluster-name other", "the files are for other")
+    options = f"--service nginx --region {REGION} --clients 10.0.0.0/8 --nodes {nodes}"
+    node.assert_refuses(options.replace(old, new), message)
 
 
+@pytest.mark.long
 def test_abandoned_migration_from_the_plan_to_the_second_attempt(node):
     node.start_unit("postgresql")
     untouched = node.files()
-    planned = node.prepare(f"{REPLICATION} --import {OLD_DATA}", "--dry-run")
-    assert "~ unit postgresql: stops now" in planned.stdout, planned.stderr
+    node.write(f"{REPLICATION} --import {OLD_DATA}")
+    planned = node.plan()
+    assert "n1: unit postgresql: stops now" in planned
     assert (node.files(), node.calls()) == (untouched, [])
-    done = node.run()
-    assert done.returncode == 0, done.stderr
-    assert done.stdout.startswith(planned.stdout.partition("this was a dry run")[0])
-    prepared = node.files()
-    assert "nothing to change" in node.run().stdout
-    assert node.files() == prepared
+    assert setup.changes(node.prepare("")) == setup.changes(planned)
 
-    assert node.run("--remove").returncode == 0
+    node.ocf_aws("remove --yes db")
     assert node.files() == untouched
+    assert "db-setup-begun" not in node.sh("cibadmin --query --scope crm_config")
     control = (
         f"runuser -u postgres -- {node.programs}/pg_ctl -D {OLD_DATA} -l /dev/null -o '-k /tmp'"
     )
     psql = "psql -h /tmp -U postgres -Atc"
     node.sh(f"{control} start; {psql} 'INSERT INTO t VALUES (1000)'; {control} stop")
-    said = node.run().stderr
+    said = node.apply(REFUSED)
     assert f"{OLD_DATA} has changed since it was copied" in said
-    node.sh(re.search("on each node: (.*)", said)[1])
-    assert node.run().returncode == 0
+    node.on_each(re.search(r"on each node:\s+(.*)", said)[1])
+    node.apply()
     assert node.sh(f"runuser -u postgres -- {psql} 'TABLE t'") == "1000\n"
 
 
+@pytest.mark.long
 def test_removed_database_keeps_its_password_and_is_imported_for_other_settings(node):
-    assert node.prepare(REPLICATION).returncode == 0
+    node.write(REPLICATION)
+    node.apply()
     psql = "runuser -u postgres -- psql -h /tmp -Atc"
-    node.sh(f"{psql} 'SET synchronous_commit = local; CREATE TABLE t AS SELECT 1000'")
-    assert node.run("--remove").returncode == 0
-    node.sh("rm -r /run/test/db")
-    assert node.prepare(REPLICATION, "--dry-run").returncode == 0
-    said = node.prepare("--clients 10.0.2.0/24").stderr
-    node.sh("; ".join(["cd /run/test", *re.findall("(?:each node|and then): (.*)", said)]))
-    done = node.run()
-    assert done.returncode == 0, done.stderr
+    node.sh(f"{psql} 'CREATE TABLE t AS SELECT 1000'")
+    node.ocf_aws("remove --yes db")
+    node.plan()
+    node.write("--clients 10.0.2.0/24")
+    said = node.apply(REFUSED)
+    node.on_each(re.search("on each node: (.*)", said)[1])
+    node.write("--import " + re.search("then give import: (.*)", said)[1])
+    node.apply()
     assert node.sh(f"{psql} 'TABLE t'") == "1000\n"
 
 
 def test_idle_connection_of_a_database_gets_keepalives(node):
-    """All services have this step, and the script for nginx is the fastest."""
+    """All services have this step, and nginx is prepared fastest."""
     node.sh(f"sysctl {KEEPALIVE}=7200")
-    done = node.prepare("--service nginx")
-    assert done.returncode == 0, done.stderr
+    node.prepare("--service nginx")
     assert node.sh("cat /etc/sysctl.d/*.conf") == f"{KEEPALIVE}=60\n"
     node.start_unit("postgresql")
     # Until the client has acknowledged the greeting, ss shows another timer.
@@ -274,8 +309,7 @@ def test_idle_connection_of_a_database_gets_keepalives(node):
 
 def test_short_keepalive_time_stays(node):
     node.sh(f"sysctl {KEEPALIVE}=10")
-    done = node.prepare("--service nginx")
-    assert done.returncode == 0, done.stderr
+    node.prepare("--service nginx")
     assert node.sh(f"ls /etc/sysctl.d; sysctl --values {KEEPALIVE}") == "10\n"
 
 
@@ -293,8 +327,7 @@ def enable_selinux(node):
 def test_replicated_database_is_labelled_once_it_has_its_name(node):
     enable_selinux(node)
     directories = ["/srv/postgresql", "/srv/postgresql-node", "/srv/postgresql-state"]
-    done = node.prepare(REPLICATION)
-    assert done.returncode == 0, done.stderr
+    node.prepare(REPLICATION)
     assert rules(node) == dict.fromkeys(directories, "postgresql_db_t")
     labelled = {call.removeprefix("restorecon ") for call in node.calls()}
     assert labelled >= {"/srv/postgresql with data", *directories[1:], "/var/log/postgresql"}
@@ -302,13 +335,13 @@ def test_replicated_database_is_labelled_once_it_has_its_name(node):
 
 def test_rule_of_the_operator_stays(node):
     enable_selinux(node)
-    node.sh("touch /srv/nginx.conf")
+    node.on_each("touch /srv/nginx.conf")
     options = "--service nginx --nginx-config /srv/nginx.conf"
-    assert node.prepare(options).returncode == 0
+    node.prepare(options)
     assert rules(node) == {r"/srv/nginx\.conf": "httpd_config_t"}
     assert "restorecon /srv/nginx.conf" in node.calls()
     node.sh("sed -i s/httpd_config_t/etc_t/ /run/test/rules")
-    assert node.prepare(options).returncode == 0
+    node.prepare(options)
     assert rules(node) == {r"/srv/nginx\.conf": "etc_t"}
 
 
@@ -325,22 +358,20 @@ def test_replicated_database_is_changed_removed_and_set_up_again(agents):
         setup.wait_formed(lab)
         operator = setup.Operator(lab)
         operator.write_files("db", *REPLICATION.split(), "--ip", VIP)
-        operator.run_on_nodes("db", "xml")
+        operator.apply("db")
         _, read = setup.create_table(operator, "db-address", VIP)
 
         operator.write_files("db", "--clients", lab.topology.member("client").enis[0].ip + "/32")
-        operator.run_on_nodes("db", "xml")
+        operator.apply("db")
         assert "pg_hba.conf" in lab.exec("client-c", "sh", "-c", read, check=False).stderr
         assert setup.succeeds(lab, read)
-        for name in operator.nodes:
-            assert "nothing to change" in operator.run(name, "sh", "db/node.sh")
+        assert operator.plan("db").returncode == setup.SAME
 
-        operator.run("n1", "sh", "db/cluster.sh", "--remove")
+        operator.remove("db")
         for name in operator.nodes:
-            operator.run(name, "sh", "db/node.sh", "--remove")
             assert operator.run(name, "ls", "/etc/ocf-aws") == "removed\n"
         operator.write_files("db")
-        operator.run_on_nodes("db", "xml")
+        operator.apply("db")
         until(lambda: setup.succeeds(lab, read), 120, "the former table", 1)
 
 
@@ -351,17 +382,17 @@ def test_removal_on_the_second_node_bars_the_import_but_not_a_new_database(agent
         setup.wait_formed(lab)
         operator = setup.Operator(lab)
         operator.write_files("db", *REPLICATION.split(), "--ip", VIP)
-        operator.run_on_nodes("db", "xml")
+        operator.apply("db")
         assert wait_healthy(lab) == "n1"
         operator.run("n1", "ocf-aws", "switchover", "db", "--yes")
-        operator.run("n1", "sh", "db/cluster.sh", "--remove")
+        operator.remove("db")
         for name in operator.nodes:
-            operator.run(name, "sh", "-ec", "sh db/node.sh --remove; mkdir /srv/new")
+            operator.run(name, "mkdir", "/srv/new")
         operator.write_files("db", "--volume", "/srv/new", "--import", "/srv/postgresql")
-        said = operator.attempt("n1", "sh", "db/node.sh").stdout
+        said = operator.try_apply("db").stdout
         assert "n2 was the last active node" in said
 
         operator.run("n1", "sh", "-c", re.search("of it, run: (.*)", said)[1])
         operator.write_files("db", "--without", "import")
-        operator.run_on_nodes("db", "xml")
+        operator.apply("db")
         assert wait_healthy(lab) == "n1"

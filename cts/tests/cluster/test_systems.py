@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""`ocf-aws setup` in namespaces: from a formed cluster to a failover, without editing a file."""
+"""Whole systems in namespaces: from a formed cluster to a failover."""
 
 import json
 import shlex
@@ -19,7 +19,6 @@ from lab.topology import CITIES, OSAKA, PUBLIC_IP, REGION, SCENARIOS, SECONDARY,
 
 pytestmark = [pytest.mark.long, pytest.mark.own_lab]
 
-FORMS = pytest.mark.parametrize("form", ["pcs", "crm"])
 ASK_BY_UDP = """import socket, sys
 s = socket.socket(type=socket.SOCK_DGRAM); s.settimeout(30); s.connect((sys.argv[1], 9002))
 s.send(b"?"); s.recv(1)"""
@@ -42,14 +41,14 @@ def state(operator):
 
 
 def test_own_service_behind_a_transit_gateway(agents):
-    """System 2 among other teams. test_setup_machines.py has it with its disk."""
+    """System 2 among other teams. test_systems_on_machines.py has it with its disk."""
     drawn, scenario = draw(), close(neighbourhood.around(SCENARIOS["textbook"](2)))
     with formed(lab_name("setuphub"), scenario, drawn, agents=agents) as lab:
         operator, url = Operator(lab), f"http://{drawn.ip}:8100/"
         (hub,) = lab.topology.transit_gateways
         options = f"""--ip {drawn.ip} --transit-gateway {hub.id} --clients {neighbourhood.OFFICE}
             --more-ports 9000-9001,udp/9002"""
-        operator.protect(drawn.name, "xml", *job_server(8100), *options.split())
+        operator.protect(drawn.name, *job_server(8100), *options.split())
         assert status.ask(lab, operator.nodes[0], "check").finding("gateway-not-checked")
         active = served_by(lab, "office", url)
         places = [f"{drawn.ip}:{port}" for port in (9000, 9001, 9002)]
@@ -74,7 +73,7 @@ def test_web_server_behind_an_elastic_ip(agents, tmp_path):
         operator = Operator(lab)
         options = f"""--service nginx --nginx-config /srv/nginx.conf --port {WEB_PORT}
             --elastic-ip {PUBLIC_IP} --clients 198.51.100.100/32,52.9.0.123/32"""
-        operator.protect(drawn.name, "crm", *options.split())
+        operator.protect(drawn.name, *options.split())
         url = f"http://{PUBLIC_IP}:{WEB_PORT}/"
         assert served_by(lab, "outside", url) == operator.active(f"{drawn.name}-eip")
         check_shut_out(lab, PUBLIC_IP, WEB_PORT)
@@ -87,19 +86,18 @@ def test_web_server_behind_an_elastic_ip(agents, tmp_path):
         assert served_by(lab, "outside", url) == operator.active(f"{drawn.name}-eip")
 
 
-@FORMS
-def test_own_service_by_name_for_clients_behind_peering(form, agents, tmp_path):
-    """System 4. test_setup_machines.py has it with a file server."""
+def test_own_service_by_name_for_clients_behind_peering(agents, tmp_path):
+    """System 4. test_systems_on_machines.py has it with a file server."""
     drawn, scenario = draw(), SCENARIOS["textbook"](2)
     nodes = scenario["nodes"]
     scenario = peered_vpcs.spread(scenario | {"nodes": {}}) | {"nodes": nodes}
     vpcs = [f"{REGION}/{vpc}" for vpc in scenario["regions"][REGION]["vpcs"]]
     scenario["zones"] = [{"name": ZONE, "private": True, "vpcs": vpcs, "records": []}]
     host = f"jobs.{ZONE}".rstrip(".")
-    with formed(lab_name(f"dns{form}"), close(scenario), drawn, agents=agents) as lab:
+    with formed(lab_name("setupdns"), close(scenario), drawn, agents=agents) as lab:
         operator = Operator(lab)
         way = ["--dns-name", host, "--clients", "10.2.0.0/16"]
-        operator.protect(drawn.name, form, *job_server(8123), *way)
+        operator.protect(drawn.name, *job_server(8123), *way)
         query = ["crm_resource", "--resource", f"{drawn.name}-service", "--get-parameter", "start"]
         assert lab.exec(operator.nodes[0], *query).stdout == job_server(8123)[3] + "\n"
         assert served_by(lab, "client-c", f"http://{host}:8123/") in drawn.node_names
@@ -112,8 +110,7 @@ def wait_healthy_target(lab, other_than=None):
     until(lambda: owners.of_target_group(lab, "db") - {other_than}, 240, "a healthy target", 1)
 
 
-@FORMS
-def test_database_behind_a_load_balancer_without_any_api(form, agents, tmp_path):
+def test_database_behind_a_load_balancer_without_any_api(agents, tmp_path):
     """System 5."""
     drawn, scenario = draw(3), SCENARIOS["three-zones"](3)
     balanced = SCENARIOS["nlb"](3)
@@ -122,13 +119,13 @@ def test_database_behind_a_load_balancer_without_any_api(form, agents, tmp_path)
     scenario["load_balancers"]["nlb"]["subnets"].append("private-d")
     scenario["clusters"] = {"db": list(scenario["nodes"])}
     options = {"agents": agents, "form": form_by_pcs, "watchdog": True}
-    with formed(lab_name(f"nlb{form}"), close(scenario), drawn, **options) as lab:
+    with formed(lab_name("setupnlb"), close(scenario), drawn, **options) as lab:
         for node in lab.topology.nodes:
             lab.cut(node, "aws")
         operator = Operator(lab)
         group = lab.control.topology()["target_groups"]["db"]["arn"]
         choices = "--service postgresql --fencing watchdog --probe-port 3999 --target-group"
-        operator.protect(drawn.name, form, *choices.split(), group, "--clients", CLIENTS)
+        operator.protect(drawn.name, *choices.split(), group, "--clients", CLIENTS)
         balancer = lab.topology.balancers["nlb"].addresses[0]
         wait_healthy_target(lab)
         insert, read = create_table(operator, f"{drawn.name}-probe", balancer)
@@ -150,7 +147,7 @@ def test_fencing_by_the_agent_of_the_distribution(agents, tmp_path):
         operator = Operator(lab)
         instances = ",".join(f"{node}={instance(lab, node)}" for node in operator.nodes)
         choices = ["--ip", drawn.ip, "--fencing", "fence_aws", "--instances", instances]
-        operator.protect(drawn.name, "crm", *job_server(8100), *choices)
+        operator.protect(drawn.name, *job_server(8100), *choices)
         operator.accept(tmp_path, "client")
 
 
@@ -161,7 +158,7 @@ def test_watchdog_fences_when_ec2_refuses(agents):
     with formed(lab_name("setuplevels"), scenario, drawn, **options) as lab:
         operator, url = Operator(lab), f"http://{drawn.ip}:8100/"
         choices = ["--ip", drawn.ip, "--fencing", "ec2+watchdog"]
-        operator.protect(drawn.name, "pcs", *job_server(8100), *choices)
+        operator.protect(drawn.name, *job_server(8100), *choices)
         active = served_by(lab, "client", url)
         lab.fault("ec2", "denied", action="StopInstances")
         lab.freeze(active)
@@ -186,9 +183,9 @@ def test_replication_on_two_nodes(agents, tmp_path):
     with formed(lab_name("setuppg"), scenario, drawn, agents=agents) as lab:
         operator = Operator(lab)
         choices = f"--service postgresql --data replication --ip {drawn.ip} --clients 10.0.2.100/32"
-        operator.protect(drawn.name, "xml", *choices.split())
+        operator.protect(drawn.name, *choices.split())
         before = state(operator)
-        operator.run_on_nodes(drawn.name, "xml")
+        operator.apply(drawn.name)
         assert state(operator) == before
         for node in operator.nodes:
             mode = lab.exec(node, "stat", "-c", "%U %a", "/etc/ocf-aws/postgresql.password")
@@ -208,22 +205,19 @@ def test_second_service_and_second_runs_leave_the_first_service_alone(agents, tm
     with formed(lab_name("setup2"), SCENARIOS["one-subnet"](2), drawn, agents=agents) as lab:
         operator = Operator(lab)
         first, other = operator.nodes
-        operator.write_files("late", *job_server(8300), "--ip", "172.31.0.1")
+        # This file is written before the cluster has a fence device.
+        operator.write_files("second", *job_server(8200), "--secondary-ip", SECONDARY)
         operator.write_files(drawn.name, *job_server(8100), "--ip", drawn.ip)
         assert "create-route" in operator.run_aws(drawn.name, "--dry-run")
         assert lab.route_owners(f"{drawn.ip}/32") == {}
         operator.run_aws(drawn.name)
-        operator.run_on_nodes(drawn.name, "pcs")
+        operator.apply(drawn.name)
         operator.wait_well()
         check_policy(operator, drawn.name)
 
         before = state(operator)
         assert "create-route" not in operator.run_aws(drawn.name)
-        for form in ("pcs", "crm", "xml"):
-            operator.run_on_nodes(drawn.name, form)
-        # These files were written before the cluster had a fence device.
-        refused = lab.exec(first, "sh", f"{setup.HOME}/late/cluster.sh", "crm", check=False)
-        assert "the cluster has fence health-clone health already" in refused.stderr
+        assert "Nothing to change" in operator.apply(drawn.name)
         assert state(operator) == before
 
         taken = ["ocf-aws", "setup", "--name", "b", *job_server(8200), "--ip", drawn.ip]
@@ -232,7 +226,8 @@ def test_second_service_and_second_runs_leave_the_first_service_alone(agents, tm
         server = ["pgrep", "-f", "^python3 .* 8100"]
         active = operator.active(f"{drawn.name}-vip")
         process = lab.exec(active, *server).stdout
-        operator.protect("second", "crm", *job_server(8200), "--secondary-ip", SECONDARY)
+        operator.plan("second")
+        operator.run_files("second")
         assert lab.exec(active, *server).stdout == process
         assert "777" in lab.exec(other, "pcs", "resource", "defaults").stdout
         assert set(status.ask(lab, first).services) == {drawn.name, "second"}
@@ -290,7 +285,7 @@ def test_one_address_in_two_regions(agents, tmp_path):
     with formed(lab_name("setuptgw"), scenario, drawn, agents=agents) as lab:
         operator = Operator(lab, desk="tokyo")
         clients = f"{CLIENTS},10.2.0.0/16,10.4.0.0/16"
-        operator.protect(drawn.name, "crm", *across_regions(lab, drawn.ip, clients))
+        operator.protect(drawn.name, *across_regions(lab, drawn.ip, clients))
         check_shut_out(lab, drawn.ip, 8100)
         with (
             holding(lab, "singapore", drawn.ip, 8100) as held,
@@ -330,7 +325,7 @@ def test_nat_gateway(agents):
         table = vpc["route_tables"]["private-c"]["id"]
         ping = ["ping", "-c1", "-w3", "198.51.100.100"]
         assert lab.exec("client-c", *ping, check=False).returncode != 0
-        operator.protect(drawn.name, "pcs", "--service", "nat", "--route-tables", table)
+        operator.protect(drawn.name, "--service", "nat", "--route-tables", table)
         lab.exec("client-c", *ping)
         pcsd_ports = [f"{node.enis[0].ip}:2224" for node in lab.topology.nodes.values()]
         assert answering(lab, "client-c", *pcsd_ports) == []

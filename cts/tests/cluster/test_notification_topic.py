@@ -1,12 +1,11 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""`ocf-aws setup` adds, changes and removes a topic, with its permission."""
+"""`apply` adds, changes and removes a topic, and aws.sh its permission."""
 
 from pathlib import Path
 
 import pytest
 from harness import notifications, setup
 from harness.lab_names import lab_name
-from harness.manual import commands, run
 from lab.state import REPOSITORY
 from lab.topology import REGION, SCENARIOS
 
@@ -33,28 +32,28 @@ def test_topic_is_added_changed_and_removed(agents: Path) -> None:
         operator = setup.Operator(lab)
         node = operator.nodes[0]
         first, second = (notifications.create_topic(lab, name) for name in ("first", "ops"))
-        change, test = commands("docs/operate/notifications.md", "With setup")
 
-        def apply() -> None:
-            operator.copy_files("shop/aws.sh", operator.desk, source=node)
+        def notify() -> str:
+            return operator.run(node, "ocf-aws", "notify", "--test")
+
+        def change(option: str) -> None:
+            operator.write_files("shop", option)
             assert "Make sure" not in operator.run_aws("shop")
-            operator.run(node, "sh", "shop/cluster.sh")
+            operator.apply("shop")
             operator.run_aws("shop", "--revoke")
 
         operator.write_files("shop", *SHOP, f"--ip={drawn.ip}", f"--notify-topic={first}")
         assert "is encrypted" not in operator.run_aws("shop", "--terraform")
         assert first in operator.run(operator.desk, "grep", "-rA1", "sns:Publish", "shop/terraform")
-        operator.run_files("shop", "pcs")
-        assert first in run(lab, node, test)
+        operator.run_files("shop")
+        assert first in notify()
 
-        run(lab, node, f"cd {setup.HOME}; {change}")
-        apply()
-        assert second in run(lab, node, test)
+        change(f"--notify-topic={second}")
+        assert second in notify()
         assert first not in policies(operator)
         assert second in policies(operator)
         assert [one.kind for one in notifications.published(lab)].count("test") == 4
 
-        operator.write_files("shop", "--without=notify-topic")
-        apply()
+        change("--without=notify-topic")
         assert "sns:" not in policies(operator)
         assert operator.attempt(node, "ocf-aws", "notify").returncode == 1
