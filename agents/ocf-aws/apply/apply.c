@@ -172,6 +172,17 @@ await_services(struct work *w)
     return faults.n > 0 ? operation_give_up(w->op, list_join(faults, "\n")) : STATUS_OK;
 }
 
+static const char *
+record_begun(struct work *w)
+{
+    OCF_CIB struct cib changed = {};
+
+    PASS_PROBLEM(work_read_cluster(w));
+    cib_copy(&w->s.live, &changed);
+    system_record_begun(&w->s, &changed);
+    return trial_commit(w->op->t, &w->s.live, &changed);
+}
+
 static enum status
 carry_out(struct work *w, struct definitions all)
 {
@@ -182,6 +193,7 @@ carry_out(struct work *w, struct definitions all)
     STEP(operation_begin(op, TEXT(op, "preparing the nodes", "ノードを準備しています")));
     const uint64_t left_ms = deadline_left_ms(op->deadline);
 
+    WORK(w, record_begun(w));
     WORK(w, nodes_act(&w->nodes, &w->s, "node"));
     WORK(w, nodes_act(&w->nodes, &w->s, "data"));
     op->deadline = operation_limit(op, left_ms);

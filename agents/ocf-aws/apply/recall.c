@@ -287,10 +287,10 @@ recall_design(const struct scene *s, const struct definition *d, bool is_install
     return compose(s, d, begun);
 }
 
-const char *
-recall_record(const struct scene *s, const char *name, struct definition **ret)
+static const char *
+read_options(const struct scene *s, const char *name, const char *what, struct definition **ret)
 {
-    const char *line = record_get(s->cib, name, RECORD_OPTIONS);
+    const char *line = record_get(s->cib, name, what);
     struct map others = map_of(list_of("--name --example"));
     struct definition d = {.name = name};
     const char *problem = command_line_read(s->t, shell_split(line), &others, &d);
@@ -298,12 +298,24 @@ recall_record(const struct scene *s, const char *name, struct definition **ret)
     if (problem != nullptr) {
         return PROBLEM(s->t, "correct or delete the property %s of the cluster: %s",
                        "クラスターのプロパティ %s を修正または削除してください: %s",
-                       record_name(name, RECORD_OPTIONS), problem);
+                       record_name(name, what), problem);
     }
     /* The option --example of 0.4.0 has left the prefix out. */
     d.given[KEY_PREFIX] = is_set(map_get(others, "--example")) ? "none" : d.given[KEY_PREFIX];
     *ret = is_set(line) ? pool_append(nullptr, 0, &d, sizeof(d)) : nullptr;
     return nullptr;
+}
+
+const char *
+recall_record(const struct scene *s, const char *name, struct definition **ret)
+{
+    return read_options(s, name, RECORD_OPTIONS, ret);
+}
+
+const char *
+recall_begun(const struct scene *s, const char *name, struct definition **ret)
+{
+    return read_options(s, name, RECORD_BEGUN, ret);
 }
 
 static const char *

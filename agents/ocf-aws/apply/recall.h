@@ -22,6 +22,9 @@ struct design *recall_design(const struct scene *s, const struct definition *d, 
 /*! \brief Read the record of a service. \p ret is nullptr if there is none. */
 const char *recall_record(const struct scene *s, const char *name, struct definition **ret);
 
+/*! \brief Like recall_record(), for a service that an `apply` has not brought into the cluster. */
+const char *recall_begun(const struct scene *s, const char *name, struct definition **ret);
+
 /*!
  * \brief Find the present design of a service
  *

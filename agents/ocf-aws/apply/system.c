@@ -202,6 +202,7 @@ record(const struct system *s, const struct design *d)
         {RECORD_LEFT_DATA, ""},
         {RECORD_LEFT_NODE, ""},
         {RECORD_EPOCH, ""},
+        {RECORD_BEGUN, ""},
     };
 
     for (size_t i = 0; i < ARRAY_LEN(values); i++) {
@@ -340,6 +341,38 @@ record_left_data(const struct system *s, const struct design *d)
     }
 }
 
+void
+system_record_begun(const struct system *s, const struct cib *c)
+{
+    EACH (p, s->services) {
+        const char *name = p->design->name;
+
+        if (p->old == nullptr) {
+            change_record(c, record_name(name, RECORD_BEGUN),
+                          record_get(&s->result, name, RECORD_OPTIONS));
+        }
+    }
+}
+
+/* The cluster has never had the service, so resources with its ids are of another one. */
+static const char *
+plan_undoing(struct system *s, const struct scene *scene, const char *name)
+{
+    struct definition *begun = nullptr;
+
+    PASS_PROBLEM(recall_begun(scene, name, &begun));
+    if (begun != nullptr) {
+        const struct planned p = {.design = recall_design(scene, begun, true, nullptr),
+                                  .changes_aws = true};
+
+        APPEND(s->effects.lines,
+               ((struct plan_line){name, "", '-',
+                                   .text = pool_format("service %s", p.design->v.service)}));
+        APPEND(s->services, p);
+    }
+    return nullptr;
+}
+
 const char *
 system_plan_removal(struct system *s, const char *name)
 {
@@ -352,7 +385,7 @@ system_plan_removal(struct system *s, const char *name)
     PASS_PROBLEM(recall_named(&scene, name, &p.old));
     PASS_PROBLEM(recall_record(&scene, name, &recorded));
     if (p.old == nullptr && recorded == nullptr) {
-        return nullptr;
+        return plan_undoing(s, &scene, name);
     }
     /* A removal that was interrupted has left the record, and perhaps some resources. */
     p.design = p.old != nullptr ? p.old : recall_design(&scene, recorded, true, nullptr);
@@ -375,8 +408,9 @@ system_plan_removal(struct system *s, const char *name)
 void
 system_forget(const struct system *s, const char *name)
 {
-    for (const char **what =
-             pool_split(RECORD_OPTIONS " " RECORD_NODES " " RECORD_PORT " " RECORD_EPOCH, " ");
+    for (const char **what = pool_split(RECORD_OPTIONS " " RECORD_BEGUN " " RECORD_NODES
+                                                       " " RECORD_PORT " " RECORD_EPOCH,
+                                        " ");
          *what != nullptr; what++) {
         change_record(&s->result, record_name(name, *what), "");
     }

@@ -54,6 +54,9 @@ const char *system_plan(struct system *s, struct definitions all);
 /*! \brief Plan to remove a service. Its record stays, for the nodes. */
 const char *system_plan_removal(struct system *s, const char *name);
 
+/*! \brief Record the new services in a CIB, so that `remove` can undo their preparation. */
+void system_record_begun(const struct system *s, const struct cib *c);
+
 /*! \brief Delete the record of a service from `result`. */
 void system_forget(const struct system *s, const char *name);
 
