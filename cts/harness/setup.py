@@ -14,7 +14,7 @@ from typing import Any
 
 from lab.cluster import corosync_conf
 from lab.handle import Lab
-from lab.state import until
+from lab.state import EXAMPLES, until
 from lab.topology import VIP, VIP6
 
 from harness import aws_cli, machines, status
@@ -153,6 +153,17 @@ class Operator:
         """Save a text as NAME/NAME.yaml on the first node."""
         script = 'mkdir -p "$1" && printf %s "$2" >"$1/$1.yaml"'
         self.run(self.nodes[0], "sh", "-c", script, "sh", name, text)
+
+    def adapt(self, example: str, name: str, *options: str) -> None:
+        """Save an example of one service with another name and the values of options, and plan it."""
+        text = (EXAMPLES / f"{example}.yaml").read_text()
+        text = re.sub(r"^  (region|nodes): .*\n", "", text, flags=re.MULTILINE)
+        text = re.sub(r"^cluster:\n(  #.*\n)*(?=services:)", "", text, flags=re.MULTILINE)
+        self.write_file(name, re.sub(r"(?<=\nservices:\n)  \S+:", f"  {name}:", text))
+        # setup prints the new text of a file that it has not written.
+        argv = ["ocf-aws", "setup", "--name", name, "--output", name, *options]
+        self.write_file(name, self.run(self.nodes[0], *argv))
+        self.plan(name)
 
     def plan(self, name: str, *options: str) -> subprocess.CompletedProcess:
         """Plan the file, which the nodes may refuse, and give the desk NAME/aws.sh."""

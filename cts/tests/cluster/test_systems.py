@@ -46,9 +46,9 @@ def test_own_service_behind_a_transit_gateway(agents):
     with formed(lab_name("setuphub"), scenario, drawn, agents=agents) as lab:
         operator, url = Operator(lab), f"http://{drawn.ip}:8100/"
         (hub,) = lab.topology.transit_gateways
-        options = f"""--ip {drawn.ip} --transit-gateway {hub.id} --clients {neighbourhood.OFFICE}
-            --more-ports 9000-9001,udp/9002"""
-        operator.protect(drawn.name, *job_server(8100), *options.split())
+        options = f"--ip {drawn.ip} --transit-gateway {hub.id} --without disk,directory,user"
+        operator.adapt("seed-2", drawn.name, *job_server(8100), *options.split())
+        operator.run_files(drawn.name)
         assert status.ask(lab, operator.nodes[0], "check").finding("gateway-not-checked")
         active = served_by(lab, "office", url)
         places = [f"{drawn.ip}:{port}" for port in (9000, 9001, 9002)]
@@ -71,9 +71,10 @@ def test_web_server_behind_an_elastic_ip(agents, tmp_path):
     with formed(lab_name("setupeip"), scenario, drawn, agents=agents) as lab:
         services.nginx(lab)
         operator = Operator(lab)
-        options = f"""--service nginx --nginx-config /srv/nginx.conf --port {WEB_PORT}
-            --elastic-ip {PUBLIC_IP} --clients 198.51.100.100/32,52.9.0.123/32"""
-        operator.protect(drawn.name, *options.split())
+        options = f"""--port {WEB_PORT} --elastic-ip {PUBLIC_IP}
+            --clients 198.51.100.100/32,52.9.0.123/32"""
+        operator.adapt("seed-3", drawn.name, *options.split())
+        operator.run_files(drawn.name)
         url = f"http://{PUBLIC_IP}:{WEB_PORT}/"
         assert served_by(lab, "outside", url) == operator.active(f"{drawn.name}-eip")
         check_shut_out(lab, PUBLIC_IP, WEB_PORT)
@@ -124,8 +125,9 @@ def test_database_behind_a_load_balancer_without_any_api(agents, tmp_path):
             lab.cut(node, "aws")
         operator = Operator(lab)
         group = lab.control.topology()["target_groups"]["db"]["arn"]
-        choices = "--service postgresql --fencing watchdog --probe-port 3999 --target-group"
-        operator.protect(drawn.name, *choices.split(), group, "--clients", CLIENTS)
+        choices = ["--probe-port=3999", f"--target-group={group}", f"--clients={CLIENTS}"]
+        operator.adapt("seed-5", drawn.name, *choices)
+        operator.run_files(drawn.name)
         balancer = lab.topology.balancers["nlb"].addresses[0]
         wait_healthy_target(lab)
         insert, read = create_table(operator, f"{drawn.name}-probe", balancer)
@@ -182,8 +184,9 @@ def test_replication_on_two_nodes(agents, tmp_path):
     drawn, scenario = draw(), close(SCENARIOS["three-zones"](2))
     with formed(lab_name("setuppg"), scenario, drawn, agents=agents) as lab:
         operator = Operator(lab)
-        choices = f"--service postgresql --data replication --ip {drawn.ip} --clients 10.0.2.100/32"
-        operator.protect(drawn.name, *choices.split())
+        choices = [f"--ip={drawn.ip}", "--clients=10.0.2.100/32"]
+        operator.adapt("postgresql-two-nodes", drawn.name, *choices)
+        operator.run_files(drawn.name)
         before = state(operator)
         operator.apply(drawn.name)
         assert state(operator) == before
@@ -276,7 +279,7 @@ def across_regions(lab, address, clients="10.0.0.0/8"):
         f"{option}={','.join(f'{key}={value}' for key, value in items.items())}"
         for option, items in lists.items()
     ]
-    return [*job_server(8100), "--transit-gateway-ip", address, "--clients", clients, *options]
+    return ["--transit-gateway-ip", address, "--clients", clients, *options]
 
 
 def test_one_address_in_two_regions(agents, tmp_path):
@@ -285,16 +288,19 @@ def test_one_address_in_two_regions(agents, tmp_path):
     with formed(lab_name("setuptgw"), scenario, drawn, agents=agents) as lab:
         operator = Operator(lab, desk="tokyo")
         clients = f"{CLIENTS},10.2.0.0/16,10.4.0.0/16"
-        operator.protect(drawn.name, *across_regions(lab, drawn.ip, clients))
-        check_shut_out(lab, drawn.ip, 8100)
+        services.nginx(lab)
+        server = ["--nginx-config=/srv/nginx.conf", f"--port={WEB_PORT}"]
+        operator.adapt("seed-6", drawn.name, *server, *across_regions(lab, drawn.ip, clients))
+        operator.run_files(drawn.name)
+        check_shut_out(lab, drawn.ip, WEB_PORT)
         with (
-            holding(lab, "singapore", drawn.ip, 8100) as held,
+            holding(lab, "singapore", drawn.ip, WEB_PORT) as held,
             operator.resetting(held, "singapore", drawn.ip, f"{drawn.name}-vip"),
         ):
             operator.accept(tmp_path, "singapore")
         active = operator.active(f"{drawn.name}-vip")
         for client in ("tokyo", "osaka", "singapore"):
-            assert served_by(lab, client, f"http://{drawn.ip}:8100/") == active
+            assert served_by(lab, client, f"http://{drawn.ip}:{WEB_PORT}/") == active
 
 
 def test_second_run_points_missing_routes_to_the_active_region(agents):
@@ -303,7 +309,9 @@ def test_second_run_points_missing_routes_to_the_active_region(agents):
         operator, clouds = Operator(lab, desk="tokyo"), [Ec2(lab, REGION), Ec2(lab, OSAKA)]
         passive_first = reversed(lab.topology.nodes.items())
         nodes = ",".join(f"{name}={one.enis[0].ip}" for name, one in passive_first)
-        operator.write_files("web", *across_regions(lab, VIP), "--nodes", nodes, "--region", OSAKA)
+        operator.write_files(
+            "web", *job_server(8100), *across_regions(lab, VIP), "--nodes", nodes, "--region", OSAKA
+        )
         before = [cloud.targets() for cloud in clouds]
         for cloud in clouds:
             cloud.change_route("Delete", "private-a")

@@ -88,7 +88,7 @@ def test_postgresql_with_existing_data(tmp_path):
         run(lab, f"head -c $(blockdev --getsize64 {VOLUME}) /dev/urandom >{VOLUME}", other)
         existing = postgresql_version.adapted("/var/lib/postgresql/15/main")
         options = ["--ip", drawn.ip, disk, "--import", existing, "--clients", CLIENTS]
-        operator.write_files(drawn.name, "--service", "postgresql", *options)
+        operator.adapt("seed-1", drawn.name, *options)
         check_unit_is_spared(operator, drawn.name, "postgresql@15-main", schema, "find")
         check_volume_is_spared(operator, first, drawn.name)
         # A refused volume does not cost an outage.
@@ -117,7 +117,8 @@ def test_mariadb(tmp_path):
         machines.as_installed(lab, "mariadb")
         schema = """CREATE DATABASE shop; CREATE TABLE shop.t (n bigint);
             GRANT ALL ON shop.* TO shop IDENTIFIED BY 'secret'"""
-        operator.write_files(drawn.name, "--service", "mariadb", "--ip", drawn.ip, disk)
+        options = ["--service=mariadb", "--without=import", f"--ip={drawn.ip}", disk]
+        operator.adapt("seed-1", drawn.name, *options)
         check_unit_is_spared(operator, drawn.name, "mariadb", f'mysql -e "{schema}"', "find")
         operator.run_files(drawn.name)
         local = ["mysql", f"--defaults-file=/srv/{drawn.name}/my.cnf", "-e"]
@@ -132,7 +133,7 @@ def test_nfs(tmp_path):
     with two_machines("setupnfs", drawn, machine_clients=[nfs_client.CLIENT]) as (operator, disk):
         lab, operator.desk = operator.lab, "client-c"
         machines.as_installed(lab, "nfs-server")
-        operator.write_files("nfs", "--service", "nfs", "--ip", VIP, "--clients=10.0.0.0/16", disk)
+        operator.adapt("nfs", "nfs", "--ip", VIP, "--clients=10.0.0.0/16", disk)
         check_unit_is_spared(operator, "nfs", "nfs-server", "exportfs 10.0.0.0/16:/opt", "exportfs")
         operator.run_files("nfs")
         active = operator.active("nfs-address")
@@ -153,14 +154,14 @@ def test_own_service_behind_a_transit_gateway(kind, tmp_path):
         for node in operator.nodes:
             machines.copy(lab, Path(setup_job_server.__file__), node, "/opt/jobs.py")
         if kind == "scripts":
-            service = ["scripts", "--start=python3 /opt/jobs.py 8100 /srv/jobs &", "--stop=true"]
+            service = ["--start=python3 /opt/jobs.py 8100 /srv/jobs &", "--stop=true"]
         else:
-            service = ["systemd:jobs"]
+            service = ["--service=systemd:jobs", "--without=start,stop"]
             run(lab, UNIT)
         hub = lab.control.topology()["regions"][REGION]["transit_gateways"]["hub"]["id"]
-        options = f"""--user nobody --check-url http://localhost:8100/ {disk} --directory /srv/jobs
-            --ip {drawn.ip} --transit-gateway {hub} --clients 10.2.0.0/16"""
-        operator.protect(drawn.name, "--service", *service, *options.split())
+        options = ["--user=nobody", disk, f"--ip={drawn.ip}", f"--transit-gateway={hub}"]
+        operator.adapt("seed-2", drawn.name, *service, *options)
+        operator.run_files(drawn.name)
         curl = f"curl -sf --max-time 5 http://{drawn.ip}:8100"
         check_shut_out(lab, drawn.ip, 8100)
         with (
@@ -180,10 +181,7 @@ def test_samba_by_name(tmp_path):
         lab = operator.lab
         machines.as_installed(lab, "smbd")
         run(lab, "useradd --uid 1500 office")
-        options = (
-            f"--service samba --samba-user office --dns-name {host} {disk} --clients {CLIENTS}"
-        )
-        operator.write_files(drawn.name, *options.split())
+        operator.adapt("seed-4", drawn.name, disk, f"--clients={CLIENTS}")
         share = "printf '[old]\\npath = /opt\\n' >>/etc/samba/smb.conf"
         check_unit_is_spared(operator, drawn.name, "smbd", share, "testparm")
         operator.run_files(drawn.name)
