@@ -1,17 +1,25 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""What waits for what when Pacemaker's scheduler moves a database of a ready configuration."""
+"""What waits for what when Pacemaker's scheduler moves a database."""
 
 import re
 
 import pytest
-from harness.multi_region import SCENARIOS
+from harness.definition import TWO, design
 from harness.scheduler import Simulation
 
+DATABASE = """--name db --prefix none --service postgresql --programs /usr/bin --ip 10.1.0.10
+    --clients 10.0.0.0/16"""
+DESIGNS = {
+    "postgresql": f"--data replication {TWO},c=10.0.6.10",
+    "postgresql-two-nodes": "--data replication",
+    "drbd-postgresql": "--disk a=vol-1,b=vol-2",
+}
 REPLICATED = pytest.mark.parametrize("name", ["postgresql", "postgresql-two-nodes"])
 
 
 def started(name, directory):
-    return Simulation(SCENARIOS / f"{name}.xml", "vip", directory / "cib.xml")
+    design(directory, f"{DATABASE} {DESIGNS[name]}")
+    return Simulation(directory / "cib.xml", "vip", directory / "cib.xml")
 
 
 def awaited(name, directory):
