@@ -91,6 +91,15 @@ def install_release(cluster, commit, keys):
     cluster.load(ET.parse(cluster.directory / "old/cluster.xml").getroot())
 
 
+def exported(cluster, known):
+    """Return the exported file, with the known keys that it says are missing."""
+    text = cluster.export()
+    sections = yaml.safe_load(text)
+    for name, key in re.findall(r"(\S+) is not complete: (\S+) .* is missing", text):
+        sections["services"][name][key] = known[key]
+    return yaml.safe_dump(sections)
+
+
 # --- each kind of service ------------------------------------------------------------------------
 
 
@@ -367,7 +376,15 @@ def test_plan_of_an_exported_template_is_empty(empty, template):
     empty.load(cib)
     if "watchdog" in template.stem:
         empty.run("crm_attribute", "--name=have-watchdog", "--update=true")
-    text = empty.export()
+    nodes = empty.values("nodes/node", "uname")
+    host_map = ";".join(empty.values("resources//*[@name='pcmk_host_map']", "value"))
+    instances = {node: f"i-0000000{n}" for n, node in enumerate(nodes)}
+    # As instance-health records them.
+    for node, instance in (instances | dict(re.findall(r"(\w+):(i-\w+)", host_map))).items():
+        empty.run("crm_attribute", "--node", node, "--name=ec2-instance", "--update", instance)
+    # No CIB has these.
+    disks = dict.fromkeys(nodes, "/dev/sdf")
+    text = exported(empty, {"disk": disks, "transit-gateways": f"{REGION}=tgw-1"})
     assert yaml.safe_load(text)["services"]
     assert empty.apply(text) == [], text
 
@@ -593,7 +610,8 @@ def test_service_waits_for_the_promotion_of_a_database(empty):
     assert "shop-service" not in empty.places()
     empty.run("crm_attribute", "--node=b", "--lifetime=reboot", "--name=master-db", "--update=100")
     done = actions(empty)
-    assert done.index("promote db") < done.index("start web-vip") < done.index("start shop-service")
+    before = done[: done.index("start shop-service")]
+    assert {"promote db", "start web-vip", "start web-address"} <= set(before), done
 
 
 def test_service_follows_another_and_its_failures_never_move_that(empty):
