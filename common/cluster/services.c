@@ -197,16 +197,6 @@ drop_items(struct services *list)
     list->n = 0;
 }
 
-static bool
-follows(const struct cib *c, const struct services *list, const struct service *s,
-        const struct service *leader)
-{
-    while (s != nullptr && s != leader) {
-        s = services_host_of(c, list, s);
-    }
-    return s != nullptr;
-}
-
 /* A colocation that would close a loop is left out, so each chain of hosts ends. */
 static void
 note_hosts(const struct cib *c, const struct services *list)
@@ -219,7 +209,7 @@ note_hosts(const struct cib *c, const struct services *list)
             services_containing(c, list, cib_attribute(all[i], "with-rsc"));
 
         if (s != nullptr && host != nullptr && makes_companion(c, all[i]) &&
-            !follows(c, list, services_named(c, list, host->name), s)) {
+            !services_follows(c, list, services_named(c, list, host->name), s)) {
             s->host = host->name;
         }
     }
@@ -394,6 +384,16 @@ struct service *
 services_host_of(const struct cib *c, const struct services *list, const struct service *s)
 {
     return s->host == nullptr ? nullptr : services_named(c, list, s->host);
+}
+
+bool
+services_follows(const struct cib *c, const struct services *list, const struct service *s,
+                 const struct service *leader)
+{
+    while (s != nullptr && s != leader) {
+        s = services_host_of(c, list, s);
+    }
+    return s != nullptr;
 }
 
 static bool

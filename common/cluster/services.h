@@ -144,6 +144,10 @@ const struct xml_node *service_order_after(const struct cib *c, const struct ser
 struct service *services_host_of(const struct cib *c, const struct services *list,
                                  const struct service *s);
 
+/*! \brief Whether \p s is \p leader, or its companion through any number of hosts. */
+bool services_follows(const struct cib *c, const struct services *list, const struct service *s,
+                      const struct service *leader);
+
 /*!
  * \brief Find a service that \p s must start after, and that does not run in a simulated state
  *

@@ -17,6 +17,7 @@ struct move {
     const char *to;
     const char *disturbed; /* the other services that restart or move with it */
     const char *stranded;  /* the companions that cannot follow it */
+    bool leaves_companion; /* any companion would not run on the target */
     struct lease_constraint *constraints;
     size_t n;
 };

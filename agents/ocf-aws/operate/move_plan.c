@@ -93,6 +93,21 @@ disturbed(const struct operation *op, const struct simulation *result, const str
     return names;
 }
 
+static bool
+leaves_companion(const struct operation *op, const struct simulation *result,
+                 const struct service *moved)
+{
+    const struct services *all = &op->o.services;
+
+    for (const struct service *s = all->items; s < all->items + all->n; s++) {
+        if (s->state != SERVICE_DISABLED && services_follows(op->o.cib, all, s, moved) &&
+            !service_runs_in(result->after, s, nullptr)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static const char *
 try_move(const struct operation *op, const struct service *s, struct move *m)
 {
@@ -116,6 +131,7 @@ try_move(const struct operation *op, const struct service *s, struct move *m)
     }
     m->disturbed = disturbed(op, &result, s);
     victims = move_victims(op, &result, s);
+    m->leaves_companion = leaves_companion(op, &result, s);
     m->stranded = victims.companions;
     return victims.others[0] == '\0'
                ? nullptr
@@ -130,10 +146,13 @@ const char *
 move_plan(const struct operation *op, const struct service *s, const char *to, struct move *ret)
 {
     *ret = move_make(op, s, to, MOVE_BY_PREFERENCE);
-    if (try_move(op, s, ret) == nullptr) {
+    if (try_move(op, s, ret) == nullptr && !ret->leaves_companion) {
         return nullptr;
     }
-    /* No preference outweighs a stickiness of INFINITY. */
+    /*
+     * No preference outweighs a stickiness of INFINITY. Nor does it outweigh a companion that
+     * cannot follow, to which Pacemaker gives influence between the stop and the start of its host.
+     */
     *ret = move_make(op, s, to, MOVE_BY_BAN);
     return try_move(op, s, ret);
 }
