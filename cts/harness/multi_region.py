@@ -3,21 +3,20 @@
 
 import itertools
 import xml.etree.ElementTree as ET
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from typing import Any
 
 from lab import cluster, history
 from lab.handle import Lab
-from lab.state import REPOSITORY, LabError, until
+from lab.state import TEMPLATES, LabError, until
 from lab.topology import VIP, VIP6
 
 from harness.clusters import degraded
 from harness.service_watch import SETTLE_S, Watch, WatchedGroup
 from harness.services import WEB_PORT
 
-SCENARIOS = REPOSITORY / "cts/recorded/templates"
 CLIENTS = ("tokyo", "osaka", "singapore")
 GROUP, ADDRESS, PROGRAM = "web", "vip", "service"
 AGENT = "transit-gateway-vip"
@@ -46,34 +45,30 @@ MONITOR_S = 5
 STALE_S = 10
 # An attempt to fence that hangs delays everything else until its timeout.
 FAILOVER_S = 150
-# A script calls pcs up to twenty times, which takes seconds each on a busy machine.
-SCRIPT_S = 600
 
 
 # --- configurations ----------------------------------------------------------------------------
 
 
 def load(lab: Lab, scenario: str, node: str = "n1") -> None:
-    """Load a ready configuration into a node's cluster, with the command in the file's comment."""
-    file = str(SCENARIOS / f"{scenario}.xml")
+    """Load a ready configuration into a node's cluster."""
+    file = str(TEMPLATES / f"{scenario}.xml")
     lab.exec(node, "pcs", "cluster", "cib-push", file, "scope=configuration")
     lab.exec(node, "crm_resource", "--wait")
 
 
 def of_file(scenario: str, own_values: dict[str, str] | None = None) -> Any:
     """Return the normalized contents of a ready configuration, with other values for some names."""
-    (configuration,) = ET.parse(SCENARIOS / f"{scenario}.xml").getroot().iterfind("configuration")
+    (configuration,) = ET.parse(TEMPLATES / f"{scenario}.xml").getroot().iterfind("configuration")
     for name, value in (own_values or {}).items():
         (pair,) = configuration.iterfind(f".//nvpair[@name='{name}']")
         pair.set("value", value)
     return _meaning(configuration)
 
 
-def of_cluster(lab: Lab, node: str = "n1", without: Collection[str] = ()) -> Any:
-    """Return the normalized configuration of a node's cluster, without some of its properties."""
-    found = ET.fromstring(lab.exec(node, "cibadmin", "--query", "--scope", "configuration").stdout)
-    for properties in found.iterfind("./crm_config/cluster_property_set"):
-        properties[:] = [pair for pair in properties if pair.get("name") not in without]
+def of_cluster(lab: Lab) -> Any:
+    """Return the normalized configuration of n1's cluster."""
+    found = ET.fromstring(lab.exec("n1", "cibadmin", "--query", "--scope", "configuration").stdout)
     return _meaning(found)
 
 
@@ -82,9 +77,6 @@ def _meaning(element: ET.Element) -> Any:
     attributes = {
         key: value for key, value in element.items() if key != "id" or element.tag in NAMED
     }
-    # crm leaves out this default.
-    if attributes.get("boolean-op") == "and":
-        del attributes["boolean-op"]
     children = [
         _meaning(child)
         for child in element

@@ -27,8 +27,7 @@ from botocore.auth import SigV4Auth
 from botocore.awsrequest import AWSRequest
 from botocore.credentials import Credentials
 from harness.agent_runner import BUILD
-from harness.multi_region import SCENARIOS
-from lab.state import REPOSITORY
+from lab.state import REPOSITORY, TEMPLATES
 from lab.watchdog_fencing import WatchdogFencing
 
 PACKAGE = REPOSITORY / "cts" / "acceptance"
@@ -37,7 +36,7 @@ RECORDS, COMMAND = REPOSITORY / "cts" / "tests" / "unit" / "status", BUILD / "bi
 
 
 def configuration(name):
-    cib = ET.parse(SCENARIOS / f"{name}.xml")
+    cib = ET.parse(TEMPLATES / f"{name}.xml")
     return Configuration(ET.tostring(cib.find("configuration"), "unicode"))
 
 
@@ -248,7 +247,7 @@ def simulated(tmp_path):
     """Returns what crm_mon says of the configuration fence-aws after some events."""
 
     def simulate(*events):
-        cib = ET.parse(SCENARIOS / "fence-aws.xml")
+        cib = ET.parse(TEMPLATES / "fence-aws.xml")
         cib.getroot().set("dc-uuid", "1")
         first, started, last = (tmp_path / name for name in ("first", "started", "last"))
         cib.write(first)

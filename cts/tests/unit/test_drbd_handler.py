@@ -15,7 +15,7 @@ from harness import drbd_handler
 from harness.agent_runner import BUILD
 from harness.definition import design
 from harness.drbd_handler import FAILED, FILES, PEER_IS_BANNED, PEER_IS_FENCED, WAITS
-from harness.multi_region import SCENARIOS
+from lab.state import TEMPLATES
 
 TIME = "1798680000"
 NO_DAEMONS = """
@@ -39,7 +39,7 @@ STATES = {
 
 
 def write_cib(directory, state):
-    cib = ET.parse(SCENARIOS / "drbd-postgresql.xml")
+    cib = ET.parse(TEMPLATES / "drbd-postgresql.xml")
     cib.getroot().attrib |= {"have-quorum": "1", "dc-uuid": "1"}
     for number, values in (("1", STATES["online_before_2.1.7"]), ("2", STATES[state])):
         names = ("in_ccm", "crmd", "join", "expected")

@@ -14,8 +14,8 @@ import pytest
 import yaml
 from harness import release
 from harness.definition import PROGRAM, REFUSED, TWO
-from harness.multi_region import SCENARIOS
 from harness.recorded_cluster import REGION, RecordedCluster, metadata_service
+from lab.state import TEMPLATES
 
 GROUP = "arn:aws:elasticloadbalancing:eu-west-1:111111111111:targetgroup/web/0a1b"
 PROBE = {"probe-port": 3998, "target-group": GROUP}
@@ -363,7 +363,7 @@ def test_fence_device_with_a_replaced_instance_is_refused(empty):
 # --- services of earlier releases ----------------------------------------------------------------
 
 NAMED = "resources/*/meta_attributes/nvpair[@name='aws-service-name']"
-TEMPLATES = sorted(SCENARIOS.glob("*.xml"))
+TEMPLATES = sorted(TEMPLATES.glob("*.xml"))
 
 
 @pytest.mark.parametrize("template", TEMPLATES, ids=lambda path: path.stem)
