@@ -197,7 +197,8 @@ def test_steps_and_the_text_of_the_aws_script_are_installed(root: Path, rpm_root
     for installed in (root, rpm_root):
         programs = installed / "usr/libexec/ocf-aws"
         assert files(programs / "steps") == files(REPOSITORY / "agents/steps")
-        assert os.access(programs / "steps/run", os.X_OK)
+        scripts = [programs / "aws.sh", *programs.glob("steps/*")]
+        assert [path.name for path in scripts if os.access(path, os.X_OK)] == ["run"]
         assert (programs / "aws.sh").read_bytes() == (BUILD / "libexec/aws.sh").read_bytes()
 
 
