@@ -526,7 +526,7 @@ Resources:
                 nginx-light nftables
             /usr/share/ocf-aws/cloudformation/set-up-node.sh "$name" \
                 ${Node1Interface.PrimaryPrivateIpAddress} ${Node2Interface.PrimaryPrivateIpAddress} \
-                ${VirtualIp} '${Password}'
+                ${VirtualIp} "$client" '${Password}'
   ClientTemplate:
     Type: AWS::EC2::LaunchTemplate
     Properties:

@@ -2,7 +2,7 @@
 # The cluster of set-up-node.sh, as variables of the Ansible role ha_cluster (Linux System Roles). The role
 # replaces the whole configuration of a cluster. Install the agents and the service on the nodes before it runs.
 #
-# Change first: the names of the nodes in pcmk_delay_base, the address, and the service.
+# Change first: the address, the clients, and the service.
 ha_cluster_cluster_name: web
 ha_cluster_hacluster_password: "{{ vault_hacluster_password }}"
 
@@ -10,6 +10,7 @@ ha_cluster_cluster_properties:
   - attrs:
       - {name: stonith-max-attempts, value: INFINITY}
       - {name: node-health-strategy, value: migrate-on-red}
+      - {name: priority-fencing-delay, value: 5s}
 ha_cluster_resource_defaults:
   meta_attrs:
     - attrs:
@@ -22,22 +23,23 @@ ha_cluster_resource_primitives:
     instance_attrs:
       - attrs:
           - {name: pcmk_reboot_timeout, value: 180s}
-          - {name: pcmk_delay_base, value: "n1:5s;n2:0s"}
     operations:
       - action: monitor
         attrs:
           - {name: interval, value: 60s}
-  - id: vip
+  - id: web-vip
     agent: ocf:aws:route-table-vip
     instance_attrs:
       - attrs:
           - {name: ip, value: 10.1.0.10}
+          - {name: clients, value: 10.0.0.0/16}
+          - {name: disable_source_dest_check, value: "false"}
     operations:
       - action: monitor
         attrs:
           - {name: interval, value: 10s}
           - {name: timeout, value: 30s}
-  - id: server
+  - id: web-service
     agent: ocf:heartbeat:nginx
     instance_attrs:
       - attrs:
@@ -57,7 +59,10 @@ ha_cluster_resource_primitives:
 
 ha_cluster_resource_groups:
   - id: web
-    resource_ids: [vip, server]
+    resource_ids: [web-vip, web-service]
+    meta_attrs:
+      - attrs:
+          - {name: priority, value: "10"}
 ha_cluster_resource_clones:
   - resource_id: health
     meta_attrs:
@@ -65,9 +70,9 @@ ha_cluster_resource_clones:
           - {name: allow-unhealthy-nodes, value: "true"}
 ha_cluster_constraints_location:
   - resource:
-      id: server
+      id: web-service
     rule: >-
-      not_defined fail-count-server#monitor_10000
-      or fail-count-server#monitor_10000 lt 3 or defined unknown-vip
+      not_defined fail-count-web-service#monitor_10000
+      or fail-count-web-service#monitor_10000 lt 3 or defined unknown-web-vip
     options:
       - {name: score, value: "5000"}

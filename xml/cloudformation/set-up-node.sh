@@ -1,18 +1,16 @@
 #!/bin/sh
 # SPDX-License-Identifier: GPL-2.0-or-later
 # Sets up a node of cluster.yaml, whose user data install the packages and then run this script on both
-# nodes. n1 creates the cluster as docs/set-up/cluster.md describes it, and destroys any other cluster on the nodes.
+# nodes. It destroys any other cluster on them. n1 forms the cluster as docs/set-up/cluster.md describes it, writes
+# web.yaml into the home of root, and applies that file. The template has done the work of aws.sh.
 # The script succeeds when the web server runs and this node is able to take it over.
 set -eu
 
-if [ $# -ne 5 ] || { [ "$1" != n1 ] && [ "$1" != n2 ]; }; then
-    echo "usage: $0 n1|n2 ADDRESS_OF_N1 ADDRESS_OF_N2 VIRTUAL_IP SECRET_ID" >&2
+if [ $# -ne 6 ] || { [ "$1" != n1 ] && [ "$1" != n2 ]; }; then
+    echo "usage: $0 n1|n2 ADDRESS_OF_N1 ADDRESS_OF_N2 VIRTUAL_IP ADDRESS_OF_CLIENT SECRET_ID" >&2
     exit 2
 fi
-name=$1 address1=$2 address2=$3 virtual_ip=$4 secret=$5
-
-# shellcheck source=/dev/null
-. "$(dirname "$0")/../defaults/recommended.conf"
+name=$1 address1=$2 address2=$3 virtual_ip=$4 client=$5 secret=$6
 
 NGINX_CONF=/etc/nginx/cluster.conf
 # The other node may need that much longer to install its packages.
@@ -20,7 +18,8 @@ OTHER_NODE_S=600
 MEMBERSHIP_S=120
 RESOURCES_S=180
 
-# await SECONDS WHAT COMMAND ...: repeat a command until it succeeds. The stack shows the last lines of a failure.
+# await SECONDS WHAT COMMAND ...: repeat a command until it succeeds, and keep what it has printed in $output.
+# The stack shows the last lines of a failure.
 await() {
     seconds=$1 what=$2
     shift 2
@@ -44,23 +43,7 @@ set_names() {
     printf 'preserve_hostname: true\nmanage_etc_hosts: false\n' >/etc/cloud/cloud.cfg.d/99-cluster.cfg
 }
 
-# The reasons are in docs/set-up/install.md.
-prepare_system() {
-    for state in /run/systemd/netif/links/*; do
-        [ -e "$state" ] || continue
-        file=$(sed -n 's|^NETWORK_FILE=.*/||p' "$state")
-        [ -n "$file" ] || continue
-        mkdir -p "/etc/systemd/network/$file.d"
-        printf '[Network]\nKeepConfiguration=yes\n' >"/etc/systemd/network/$file.d/ocf-aws.conf"
-        networkctl reload
-    done
-    echo "${cluster_packages:?},nginx,libnginx" | tr , '\n' |
-        sed 's/.*/Unattended-Upgrade::Package-Blacklist:: "&";/' >/etc/apt/apt.conf.d/52ocf-aws-web
-}
-
-prepare_web_server() {
-    # Only the cluster may start it.
-    systemctl disable --now nginx
+configure_web_server() {
     cat >"$NGINX_CONF" <<EOF
 user www-data;
 pid /run/nginx.pid;
@@ -86,29 +69,21 @@ authenticate() {
     printf '%s\n' "$password" | pcs host auth -u hacluster n1 addr="$address1" n2 addr="$address2"
 }
 
-create_resources() {
-    cib=$(mktemp)
-    pcs cluster cib "$cib"
-    cp "$cib" "$cib.before"
-    pcs -f "$cib" property set stonith-max-attempts="${stonith_max_attempts:?}" \
-        node-health-strategy="${node_health_strategy:?}"
-    pcs -f "$cib" resource defaults update resource-stickiness="${stickiness:?}" \
-        failure-timeout="${failure_timeout:?}"
-    pcs -f "$cib" stonith create fence fence_ec2_instance pcmk_reboot_timeout="${fencing_timeout:?}" \
-        pcmk_delay_base="n1:${fencing_delay:?};n2:0s" op monitor interval=60s
-    pcs -f "$cib" resource create vip ocf:aws:route-table-vip ip="$virtual_ip" \
-        op monitor interval=10s timeout=30s --group web
-    pcs -f "$cib" resource create server ocf:heartbeat:nginx configfile="$NGINX_CONF" \
-        external_monitor30_cmd=/usr/libexec/ocf-aws/nginx-accepts \
-        op monitor interval=10s timeout=30s OCF_CHECK_LEVEL=30 --group web
-    pcs -f "$cib" resource meta server failure-timeout="${service_failure_timeout:?}"
-    pcs -f "$cib" constraint location server rule score=5000 \
-        not_defined 'fail-count-server#monitor_10000' \
-        or 'fail-count-server#monitor_10000' lt 3 or defined unknown-vip
-    pcs -f "$cib" resource create health ocf:aws:instance-health clone
-    pcs -f "$cib" resource meta health-clone allow-unhealthy-nodes=true
-    pcs cluster cib-push "$cib" diff-against="$cib.before"
-    rm "$cib" "$cib.before"
+describe_service() {
+    cat <<EOF
+# After a change, run: ocf-aws plan web.yaml; ocf-aws apply web.yaml
+services:
+  web:
+    service: nginx
+    nginx-config: $NGINX_CONF
+    ip: $virtual_ip
+    clients: $client/32
+    resources:
+      web-vip:
+        parameters:
+          # The stack has turned the check off, and its role may not change interfaces.
+          disable_source_dest_check: false
+EOF
 }
 
 is_configured() {
@@ -126,21 +101,25 @@ is_running() {
 }
 
 set_names
-prepare_system
-prepare_web_server
+configure_web_server
 # Debian's packages have started a default cluster. While it exists, `pcs host auth` saves no tokens.
 pcs cluster destroy --force
 # This comes last, because n1 goes on as soon as n2 accepts the password.
 set_password
 if [ "$name" = n1 ]; then
     await "$OTHER_NODE_S" "pcsd on n2 (TCP 2224)" authenticate
+    # pcs also gives both nodes the same /etc/corosync/authkey, which apply needs.
     pcs cluster setup web n1 addr="$address1" n2 addr="$address2" --enable --start
     await "$MEMBERSHIP_S" "both nodes to join the cluster (Corosync, UDP 5405)" are_online
-    create_resources
+    cd ~root
+    describe_service >web.yaml
+    # apply refuses the file until the new policy of the role has taken effect.
+    await "$RESOURCES_S" "ocf-aws apply to succeed" ocf-aws apply --yes --timeout="$RESOURCES_S"s web.yaml
+    echo "$output"
 fi
-await "$OTHER_NODE_S" "n1 to create the cluster" is_configured vip
-for resource in fence vip server; do
+await "$OTHER_NODE_S" "n1 to create the cluster" is_configured web-vip
+for resource in fence web-vip web-service; do
     await "$RESOURCES_S" "the resource $resource to start" is_running "$resource"
 done
-OCF_CHECK_LEVEL=10 crm_resource --resource vip --validate
+OCF_CHECK_LEVEL=10 crm_resource --resource web-vip --validate
 echo "the cluster is ready"

@@ -29,4 +29,4 @@ def test_all_cases_pass(agents, tmp_path):
     assert run.played() == list(run.verdicts())
     assert len([title for title in run.played() if not title.endswith("first node")]) == 14
     assert len(re.findall(r"^StopInstances \(.*: stopped after", run.report(), re.MULTILINE)) == 4
-    assert "A change of vip (route-table-vip) reaches clients" in run.report()
+    assert "A change of web-vip (route-table-vip) reaches clients" in run.report()

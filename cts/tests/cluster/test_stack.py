@@ -43,12 +43,19 @@ class TestCompleteStack:
 
     def test_client_is_served_by_a_healthy_cluster(self, cluster):
         assert cluster.online() == {"n1", "n2"}
-        assert answer(cluster) == started_on(cluster, "server")
+        assert answer(cluster) == started_on(cluster, "web-service")
         assert failures(cluster) == []
         for node in ("n1", "n2"):
-            check = ["env", "OCF_CHECK_LEVEL=10", "crm_resource", "-r", "vip", "--validate"]
+            check = ["env", "OCF_CHECK_LEVEL=10", "crm_resource", "-r", "web-vip", "--validate"]
             done = cluster.exec(node, *check)
             assert "WARNING" not in done.stdout + done.stderr
+
+    def test_file_describes_the_cluster(self, cluster):
+        """The recording that the manual turns on by pcs is listed, and is no difference."""
+        for value in ("/var/log/pacemaker/ocf-aws", ""):
+            cluster.exec("n1", "pcs", "resource", "update", "web-vip", f"record_dir={value}")
+            done = cluster.exec("n1", "ocf-aws", "plan", "web.yaml", timeout_s=SETTLE_S)
+            assert ("record_dir" in done.stdout) == bool(value)
 
     def test_ansible_variables_describe_the_same_cluster(self, cluster):
         variables = load(TEMPLATE.with_name("ha_cluster.yml"))
@@ -67,6 +74,8 @@ class TestCompleteStack:
             agent = filter(None, map(found.get, ("class", "provider", "type")))
             assert wanted["agent"] == ":".join(agent)
             parameters = in_variables(wanted.get("instance_attrs", []))
+            if "clients" in parameters:
+                parameters["clients"] = f"{cluster.topology.member('client').enis[0].ip}/32"
             assert parameters == in_cib(found, "instance_attributes")
             assert in_variables(wanted.get("meta_attrs", [])) == in_cib(found, "meta_attributes")
             for operation in wanted.get("operations", []):
@@ -83,6 +92,8 @@ class TestCompleteStack:
         (group,), (clone,) = role["resource_groups"], role["resource_clones"]
         members = cib.findall(f"resources/group[@id='{group['id']}']/primitive")
         assert group["resource_ids"] == [member.get("id") for member in members]
+        found = cib.find(f"resources/group[@id='{group['id']}']")
+        assert in_variables(group["meta_attrs"]) == in_cib(found, "meta_attributes")
         found = cib.find(f"resources/clone[@id='{clone['resource_id']}-clone']")
         assert in_variables(clone["meta_attrs"]) == in_cib(found, "meta_attributes")
 

@@ -19,7 +19,7 @@ SETTINGS = {
     "service_failure_timeout": f"failure-timeout{VALUE}",
     "start_timeout": rf"op.defaults (?:update )?timeout{VALUE}",
     "fencing_timeout": f"pcmk_(?:reboot|off)_timeout{VALUE}",
-    "fencing_delay": r"""(?:priority-fencing-delay=|pcmk_delay_base(?:=|, value: )"?n1:)(\w+)""",
+    "fencing_delay": r"""(?:priority-fencing-delay(?:=|, value: )|pcmk_delay_base(?:=|, value: )"?n1:)(\w+)""",
     "stonith_max_attempts": f"(?:stonith|fencing)-max-attempts{VALUE}",
     "node_health_strategy": f"node-health-strategy{VALUE}",
     "cluster_packages": r"cluster_packages=([\w,-]+)",
