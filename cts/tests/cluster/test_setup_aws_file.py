@@ -70,31 +70,32 @@ def test_two_files_share_a_role_and_take_only_their_own(account):
 
 def test_rule_stays_until_no_service_of_the_file_needs_it(account):
     def write(web, shop):
-        ways = {"web": f"--ip {VIP} {web}", "shop": f"--ip 10.1.0.11 {shop}"}
-        account.write_file("web", ways)
+        ways = {"web": f"--ip {VIP}", "shop": "--ip 10.1.0.11 --check-port 8081"}
+        clients = {"web": web, "shop": shop}
+        account.write_file("web", {one: f"{ways[one]} --clients {clients[one]}" for one in ways})
         account.run()
 
-    write("--more-ports 443,444", "--more-ports 443,444")
-    write("", "--more-ports 443")
-    account.run("--revoke")
-    (rule,) = matching(account.state(), " in tcp/443-443 ")
-    assert matching(account.state(), rule, ":shop:rule")
-    assert not matching(account.state(), rule, ":web:rule")
-    assert not matching(account.state(), " in tcp/444-444 ")
+    near, far, former = "10.0.0.0/16", "172.16.0.0/24", "172.17.0.0/24"
+    write(f"{near},{far},{former}", f"{near},{far},{former}")
+    write(near, f"{near},{far}")
+    said = account.run("--revoke")
+    assert len(re.findall(r"^- tag sgr-\S+ \S+:web:rule", said, re.MULTILINE)) == 1
+    assert matching(account.state(), f" out tcp/1024-65535 {far}")
+    assert not matching(account.state(), former)
 
 
 def test_services_are_refused_together_and_their_sum_counts(account):
-    same = f"--ip {VIP} --dns-name shop.corp.example"
-    account.write_file("web", {"web": f"--ip {VIP}", "shop": "--ip 10.0.77.1"})
+    account.write_file("web", {"web": f"--ip {VIP}", "shop": "--ip 10.0.77.1 --check-port 81"})
     assert "aws.sh: shop: 10.0.77.1/32 is inside 10.0.0.0/16" in account.refusal()
     ports = {
-        name: f"--ip 10.1.0.{n} --more-ports " + ",".join(str(100 * n + i) for i in range(35))
+        name: f"--ip 10.1.0.{n} --check-port 80{n} --more-ports "
+        + ",".join(str(100 * n + i) for i in range(35))
         for name, n in (("web", 11), ("shop", 12))
     }
     account.write_file("web", ports)
-    assert "71 inbound rules" in account.refusal()
+    assert "72 inbound rules" in account.refusal()
 
-    account.write(same)
+    account.write(f"--ip {VIP}")
     eni = account.lab.topology.nodes["n1"].enis[0].id
     tags = [{"Key": f"own-{n}", "Value": ""} for n in range(50)]
     account.call("ec2", "CreateTags", Resources=[eni], Tags=tags)
