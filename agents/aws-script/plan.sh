@@ -5,6 +5,7 @@
 # OWNER is "ours" if only the services of this script use the object, and "kept" if it must stay. Any other OWNER is
 # the word by which --adopt makes the object ours. Two more tables say which service has declared an object:
 #   wanted_by, found_by  KIND PLACE ITEM SERVICE
+# shellcheck disable=SC2030,SC2031 # subshells keep variables local
 # Each kind has the functions show_KIND, add_KIND, drop_KIND and terraform_KIND, which read $at, $place, $items and $value.
 
 # Objects are added in this order, and dropped in reverse. IAM is first, because administrators most often lack its
