@@ -220,9 +220,4 @@ main() {
     fi
 }
 
-for service in $services; do
-    (
-        describe "$service"
-        main "$@"
-    )
-done
+main "$@"

@@ -110,4 +110,7 @@ const char *change_remove(struct change *c, const char *anchor);
 /*! \brief Disable resources, which are about to be removed, in a copy of the CIB. */
 void change_stop(struct list removed, const struct cib *copy);
 
+/*! \brief Whether a resource is still disabled as change_stop() has left it. */
+bool change_has_stopped(const struct cib *c, const char *id);
+
 #endif

@@ -5,9 +5,11 @@
  */
 #include "apply/change.h"
 
+#include "apply/masks.h"
 #include "base/text.h"
 #include "cluster/resources.h"
 #include "definition/shell.h"
+#include "status/secrets.h"
 
 #define A(n, name) cib_attribute((n), (name))
 
@@ -47,7 +49,8 @@ merge_pair(const struct change *c, const struct versions *v, const char *tag, co
     const char *wanted = change_get_pair(v->wanted, tag, name);
     const char *live = change_get_pair(v->result, tag, name);
 
-    if (is_same(wanted, live) || definition_is_operational(name)) {
+    if (is_same(wanted, live) || definition_is_operational(name) ||
+        (is_same(wanted, SECRET_MASK) && is_set(live))) {
         return nullptr;
     }
     if (pool_has_word("pgdata datadir device directory drbd_resource", name)) {
@@ -207,6 +210,34 @@ merge_resource(const struct change *c, const struct xml_node *n)
     return nullptr;
 }
 
+/* With two monitors of one interval, Pacemaker runs neither. */
+static const char *
+check_resource(const struct change *c, const struct xml_node *r)
+{
+    const struct xml_node *masked = xml_select(r, "*/nvpair[@value='" SECRET_MASK "']");
+    struct list intervals = {};
+
+    if (masked != nullptr) {
+        return masks_refuse(c->t, pool_format("%s (%s)", A(masked, "name"), A(r, "id")));
+    }
+    for (const struct xml_node **op = SELECT(r, "operations/op[@name='monitor']"); *op != nullptr;
+         op++) {
+        const char *interval =
+            pool_format("%llums", (unsigned long long)cib_duration_ms(A(*op, "interval")));
+
+        if (list_has(intervals, interval)) {
+            return PROBLEM(c->t,
+                           "two monitors of %s would have the interval %s, and Pacemaker would run "
+                           "neither; give them different intervals",
+                           "%s の 2 つの監視の間隔がどちらも %s "
+                           "になり、どちらも実行されなくなります。異なる間隔を指定してください",
+                           A(r, "id"), A(*op, "interval"));
+        }
+        list_add(&intervals, interval);
+    }
+    return nullptr;
+}
+
 static bool
 is_about_nodes(const struct xml_node *constraint)
 {
@@ -307,6 +338,7 @@ change_merge(struct change *c, const struct design *wanted)
 
         PASS_PROBLEM(merge_resource(c, *n));
         if (c->effects->lines.n > shown) {
+            PASS_PROBLEM(check_resource(c, change_find(c->result, *n)));
             list_add(&c->effects->touched, pool_format("%s", A(*n, "id")));
         }
     }

@@ -5,6 +5,10 @@
 
 #define A(n, name) cib_attribute((n), (name))
 
+/* The beginning of the id of a target-role that a removal has set. A start deletes or changes it.
+ */
+#define STOP_MARK "aws-removing."
+
 static bool
 is_foreign(const struct change *c, const char *id)
 {
@@ -158,9 +162,23 @@ change_stop(struct list removed, const struct cib *copy)
     EACH (id, removed) {
         const struct xml_node *resource = resource_find(copy, *id);
 
-        if (resource != nullptr && !is_same(*id, MARKER)) {
-            change_set_pair(resource, "meta_attributes", "target-role",
-                            list_has(removed, A(xml_parent(resource), "id")) ? "" : "Stopped");
+        if (resource == nullptr || is_same(*id, MARKER)) {
+            continue;
+        }
+        change_set_pair(resource, "meta_attributes", "target-role", "");
+        if (!list_has(removed, A(xml_parent(resource), "id"))) {
+            change_set_pair(resource, "meta_attributes", "target-role", "Stopped");
+            xml_set_attribute(
+                xml_select(resource, "meta_attributes[not(rule)]/*[@name='target-role']"), "id",
+                pool_format(STOP_MARK "%s", *id));
         }
     }
+}
+
+bool
+change_has_stopped(const struct cib *c, const char *id)
+{
+    return xml_select(resource_find(c, id),
+                      "ancestor-or-self::*/meta_attributes/*[starts-with(@id, '" STOP_MARK
+                      "')][@value='Stopped']") != nullptr;
 }

@@ -5,11 +5,13 @@
 
 #include "apply/change.h"
 #include "apply/facts.h"
+#include "apply/masks.h"
 #include "base/text.h"
 #include "cli/commands.h"
 #include "cluster/lease.h"
 #include "cluster/resources.h"
 #include "design/compose.h"
+#include "status/secrets.h"
 
 #define A(n, name) cib_attribute((n), (name))
 
@@ -25,22 +27,27 @@ leave(const struct exporter *x, const char *what)
     list_add(x->notes, pool_format("%s: %s", x->d.name, what));
 }
 
-static bool
-may_be_secret(const char *name, const char *value)
+static const char *
+tag_of(enum aspect aspect)
 {
-    return strcasestr(name, "pass") != nullptr || strcasestr(name, "secret") != nullptr ||
-           strcasestr(name, "token") != nullptr ||
-           (strstr(value, "://") != nullptr && text_after_userinfo(value) != nullptr);
+    return aspect == ASPECT_META ? "meta_attributes" : "instance_attributes";
 }
 
+/* A value that the file must not or cannot say is left out, or masked if apply would reset it. */
 static void
 tune(struct exporter *x, const struct xml_node *resource, enum aspect aspect, const char *name,
      const char *value)
 {
-    const struct tuning tuning = {pool_format("%s", resource_id(resource)), aspect,
-                                  pool_format("%s", name), .value = pool_format("%s", value)};
+    struct tuning tuning = {pool_format("%s", resource_id(resource)), aspect,
+                            pool_format("%s", name), .value = pool_format("%s", value)};
 
-    if (may_be_secret(name, value) || definition_tune(x->scene->t, &x->d, tuning) != nullptr) {
+    if (!masks_are_due(x->scene->cib, name, value) &&
+        definition_tune(x->scene->t, &x->d, tuning) == nullptr) {
+        return;
+    }
+    tuning.value = SECRET_MASK;
+    if (!is_set(change_get_pair(resource, tag_of(aspect), name)) ||
+        definition_tune(x->scene->t, &x->d, tuning) != nullptr) {
         leave(x, pool_format("%s (%s)", name, tuning.resource));
     }
 }
@@ -49,7 +56,7 @@ static void
 tune_pairs(struct exporter *x, const struct xml_node *made, const struct xml_node *live,
            enum aspect aspect)
 {
-    const char *tag = aspect == ASPECT_META ? "meta_attributes" : "instance_attributes";
+    const char *tag = tag_of(aspect);
     const struct xml_node *const both[] = {made, live};
 
     for (size_t i = 0; i < ARRAY_LEN(both); i++) {
@@ -59,7 +66,8 @@ tune_pairs(struct exporter *x, const struct xml_node *made, const struct xml_nod
             const char *value = change_get_pair(live, tag, name);
 
             if (!definition_is_operational(name) &&
-                !is_same(value, change_get_pair(made, tag, name))) {
+                (!is_same(value, change_get_pair(made, tag, name)) ||
+                 definition_tuning(&x->d, resource_id(made), aspect, name) != nullptr)) {
                 tune(x, made, aspect, name, value);
             }
         }
@@ -154,6 +162,7 @@ export_service(const struct scene *s, const struct design *present, struct list 
     }
     drop_defaults(&x, present);
     tune_resources(&x, recall_design(s, &x.d, true, present));
+    masks_apply(s->cib, &x.d);
     return x.d;
 }
 

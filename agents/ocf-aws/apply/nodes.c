@@ -303,7 +303,7 @@ plan_visits(const struct nodes *n, const struct system *s, struct planned *p)
         is_new ? ""
                : resource_active_node(s->live.status, or_else(d->data_resource, d->mains.items[0]),
                                       is_set(d->data_resource));
-    struct list names = map_keys(d->nodes);
+    struct list names = p->is_superseded ? (struct list){} : map_keys(d->nodes);
 
     p->visits.n = 0;
     EACH (name, names) {

@@ -93,6 +93,22 @@ parameter_of(const struct xml_node *resource, const char *name)
                   "value"));
 }
 
+/* The resource erp-global-vip may be the address of the service erp-global, and not of erp. */
+static bool
+is_address_of_another(const struct scene *s, const struct definition *d, const char *ending)
+{
+    const char *last = strrchr(ending, '-');
+    struct definition *other = nullptr;
+
+    return last != nullptr && is_same(last, "-vip") &&
+           recall_record(s, pool_format("%s%.*s", prefix_of(d), (int)(last - ending), ending),
+                         &other) == nullptr &&
+           other != nullptr &&
+           is_same(pool_format("%svip", prefix_of(other)),
+                   pool_format("%s%s", prefix_of(d), ending)) &&
+           (other->given[KEY_IP] != nullptr || other->given[KEY_TRANSIT_GATEWAY_IP] != nullptr);
+}
+
 /* An ending may be followed by a condition. */
 static const struct xml_node *
 find_resource(const struct scene *s, const struct definition *d, const char *ending)
@@ -100,6 +116,9 @@ find_resource(const struct scene *s, const struct definition *d, const char *end
     const int len = (int)strcspn(ending, "[");
     const bool is_whole = ending[0] == '/';
 
+    if (is_address_of_another(s, d, ending)) {
+        return nullptr;
+    }
     return xml_select(s->cib->resources, ".//primitive[@id='%s%.*s']%s",
                       is_whole ? "" : prefix_of(d), len - is_whole, ending + is_whole,
                       ending + len);
@@ -247,6 +266,27 @@ compose(const struct scene *s, const struct definition *d, struct design begun)
 static const char *recall_definition(const struct scene *s, const struct definition *assumed,
                                      struct definition **ret);
 
+/* What a group starts after its server, such as a DNS record, may fail while the server runs. */
+static struct neighbour
+as_neighbour(const struct design *d)
+{
+    const struct resource *server =
+        d->mains.n > 0 ? blueprint_find(&d->b, d->mains.items[d->mains.n - 1]) : nullptr;
+    struct neighbour n = {d->name, d->anchor, .is_promotable = is_set(d->promoted)};
+
+    EACH (r, d->b.resources) {
+        if (server != nullptr && is_same(or_else(server->group, ""), d->anchor) &&
+            is_same(or_else((*r)->group, ""), d->anchor) && (*r)->rank > server->rank) {
+            n.anchor = server->id;
+            list_add(&n.followers, (*r)->id);
+        }
+    }
+    EACH (id, d->followers) {
+        list_add(&n.followers, is_same(*id, MARKER) ? "" : *id);
+    }
+    return n;
+}
+
 static void
 add_neighbour(const struct scene *s, const char *name, struct neighbours *all)
 {
@@ -256,13 +296,7 @@ add_neighbour(const struct scene *s, const char *name, struct neighbours *all)
     struct definition *found = nullptr;
 
     if (recall_definition(s, &assumed, &found) == nullptr && found != nullptr) {
-        const struct design *d = compose(s, found, (struct design){.is_installed = true});
-        struct neighbour n = {name, d->anchor, .is_promotable = is_set(d->promoted)};
-
-        EACH (id, d->followers) {
-            list_add(&n.followers, is_same(*id, MARKER) ? "" : *id);
-        }
-        APPEND(*all, n);
+        APPEND(*all, as_neighbour(compose(s, found, (struct design){.is_installed = true})));
         return;
     }
     services_collect(s->cib, &services);
@@ -318,6 +352,26 @@ recall_begun(const struct scene *s, const char *name, struct definition **ret)
     return read_options(s, name, RECORD_BEGUN, ret);
 }
 
+/* The main resource may have been deleted by hand. But an anchor such as db-clone has no prefix, so
+ * it may be of a later service. */
+static bool
+has_remains(const struct scene *s, const struct definition *d)
+{
+    const char *anchor = compose(s, d, (struct design){})->anchor;
+    const struct map names = recall_candidates(s->cib);
+
+    EACH (name, names) {
+        struct definition *other = nullptr;
+
+        if (recall_record(s, name->key, &other) == nullptr && other != nullptr &&
+            recall_kinds(s, other) &&
+            is_same(compose(s, other, (struct design){})->anchor, anchor)) {
+            return false;
+        }
+    }
+    return resource_find(s->cib, anchor) != nullptr;
+}
+
 static const char *
 recall_definition(const struct scene *s, const struct definition *assumed, struct definition **ret)
 {
@@ -334,9 +388,7 @@ recall_definition(const struct scene *s, const struct definition *assumed, struc
     if (!is_ours(s, d)) {
         return nullptr;
     }
-    if (!recall_kinds(s, d) &&
-        !(is_recorded &&
-          resource_find(s->cib, compose(s, d, (struct design){})->anchor) != nullptr)) {
+    if (!recall_kinds(s, d) && !(is_recorded && has_remains(s, d))) {
         return nullptr;
     }
     /* The check may have been changed by hand, so the record tells the port of the clients. */

@@ -2,6 +2,7 @@
 /* Plan services one after the other, each in a CIB that has the earlier ones. */
 #include "apply/system.h"
 
+#include "apply/masks.h"
 #include "apply/recall.h"
 #include "cluster/resources.h"
 #include "definition/command_line.h"
@@ -279,7 +280,10 @@ plan_service(struct system *s, const struct definition *d)
 
     PASS_PROBLEM(problem != nullptr ? definition_blame(d, N_KEYS, problem)
                                     : recall_service(&scene, d, &p.old));
-    p.design = recall_design(&scene, d, p.old != nullptr, p.old);
+    struct definition plain = *d;
+
+    PASS_PROBLEM(masks_lift(s->t, &s->live, p.old, &plain));
+    p.design = recall_design(&scene, &plain, p.old != nullptr, p.old);
     PASS_PROBLEM(design_problem(p.design));
     problem = change_service(s, &p);
     if (problem != nullptr) {
@@ -336,7 +340,7 @@ record_left_data(const struct system *s, const struct design *d)
 
     change_record(&s->result, record_name(d->name, RECORD_LEFT_DATA), d->data_place);
     change_record(&s->result, pool_format("%s-secret-hash", d->name), "");
-    if (is_set(active)) {
+    if (is_set(active) || !change_has_stopped(&s->live, d->data_resource)) {
         change_record(&s->result, record_name(d->name, RECORD_LEFT_NODE), active);
     }
 }
@@ -354,23 +358,15 @@ system_record_begun(const struct system *s, const struct cib *c)
     }
 }
 
-/* The cluster has never had the service, so resources with its ids are of another one. */
 static const char *
-plan_undoing(struct system *s, const struct scene *scene, const char *name)
+remove_resources(struct system *s, const struct design *d)
 {
-    struct definition *begun = nullptr;
+    OCF_CLEANUP(change_done)
+    struct change c = {s->t, d->name, &s->result, &s->effects, .has_new_keys = true};
 
-    PASS_PROBLEM(recall_begun(scene, name, &begun));
-    if (begun != nullptr) {
-        const struct planned p = {.design = recall_design(scene, begun, true, nullptr),
-                                  .changes_aws = true};
-
-        APPEND(s->effects.lines,
-               ((struct plan_line){name, "", '-',
-                                   .text = pool_format("service %s", p.design->v.service)}));
-        APPEND(s->services, p);
-    }
-    return nullptr;
+    change_begin(&c, d, nullptr);
+    note_affected(s, &c);
+    return change_remove(&c, d->anchor);
 }
 
 const char *
@@ -378,27 +374,31 @@ system_plan_removal(struct system *s, const char *name)
 {
     const struct scene scene = {s->t, &s->facts, &s->live};
     struct definition *recorded = nullptr;
+    struct definition *begun = nullptr;
     struct planned p = {.changes_aws = true};
 
     begin(s);
     s->is_removal = true;
     PASS_PROBLEM(recall_named(&scene, name, &p.old));
     PASS_PROBLEM(recall_record(&scene, name, &recorded));
-    if (p.old == nullptr && recorded == nullptr) {
-        return plan_undoing(s, &scene, name);
+    PASS_PROBLEM(recall_begun(&scene, name, &begun));
+    if (p.old == nullptr && recorded == nullptr && begun == nullptr) {
+        return nullptr;
     }
-    /* A removal that was interrupted has left the record, and perhaps some resources. */
-    p.design = p.old != nullptr ? p.old : recall_design(&scene, recorded, true, nullptr);
-    OCF_CLEANUP(change_done)
-    struct change c = {s->t, name, &s->result, &s->effects, .has_new_keys = true};
-
-    change_begin(&c, p.design, nullptr);
-    change_add_line(&c, '-', false, pool_format("service %s", p.design->v.service));
-    PASS_PROBLEM(change_remove(&c, p.design->anchor));
-    note_affected(s, &c);
-    change_record(&s->result, record_name(name, RECORD_OPTIONS),
+    p.design = p.old != nullptr
+                   ? p.old
+                   : recall_design(&scene, recorded != nullptr ? recorded : begun, true, nullptr);
+    p.is_superseded = p.old == nullptr && resource_find(&s->live, p.design->anchor) != nullptr;
+    APPEND(s->effects.lines,
+           change_line_of_value(name, "service", (struct transition){p.design->v.service, ""}));
+    if (p.old != nullptr || (recorded != nullptr && !p.is_superseded)) {
+        PASS_PROBLEM(remove_resources(s, p.design));
+    }
+    /* Until all nodes have undone their preparation, the command can be run again. */
+    system_forget(s, name);
+    change_record(&s->result, record_name(name, RECORD_BEGUN),
                   pool_format("--name %s %s", name, command_line_of(p.design->definition)));
-    if (is_set(p.design->data_place) && p.old != nullptr) {
+    if (p.old != nullptr && is_set(p.design->data_place)) {
         record_left_data(s, p.design);
     }
     APPEND(s->services, p);

@@ -18,7 +18,8 @@ struct planned {
     const struct design *design; /* the wanted one; for a removal, the present one */
     const struct design *old;    /* nullptr if the cluster does not have the service */
     bool changes_aws;
-    bool is_changed; /* in the cluster */
+    bool is_superseded; /* another service has its ids and its files on the nodes */
+    bool is_changed;    /* in the cluster */
     struct map secrets;
     struct {
         struct visit *items;

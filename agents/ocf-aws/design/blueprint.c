@@ -150,14 +150,14 @@ resource_outer_id(const struct resource *r)
 
 struct constraint *
 blueprint_constrain(struct blueprint *b, const char *tag, const char *id, struct text why,
-                    const char *const *attributes)
+                    const char *const *attributes, size_t n)
 {
     struct constraint *c = pool_keep(NEW(struct constraint, 1));
 
     *c = (struct constraint){tag, id, .why = why};
-    for (; attributes[0] != nullptr; attributes += 2) {
-        if (is_set(attributes[1])) {
-            map_set(&c->attributes, attributes[0], attributes[1]);
+    for (size_t i = 0; i + 1 < n; i += 2) {
+        if (is_set(attributes[i + 1])) {
+            map_set(&c->attributes, attributes[i], attributes[i + 1]);
         }
     }
     APPEND(b->constraints, c);

@@ -176,10 +176,11 @@ const char *op_key(const char *name, const char *role);
 /*! \brief Add a constraint. The arguments are names and values; those without a value are left out.
  */
 #define CONSTRAIN(b, tag, id, why, ...)                                                            \
-    blueprint_constrain((b), (tag), (id), (why), (const char *const[]){__VA_ARGS__, nullptr})
+    blueprint_constrain((b), (tag), (id), (why), (const char *const[]){__VA_ARGS__},               \
+                        ARRAY_LEN(((const char *const[]){__VA_ARGS__})))
 
 struct constraint *blueprint_constrain(struct blueprint *b, const char *tag, const char *id,
-                                       struct text why, const char *const *attributes)
+                                       struct text why, const char *const *attributes, size_t n)
     __attribute__((returns_nonnull));
 
 /*! \brief Add a location with a rule of one term. */

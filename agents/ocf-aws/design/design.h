@@ -152,7 +152,7 @@ bool resource_is_shared(const struct resource *r);
 
 /* The properties NAME-setup-WHAT in which the cluster records a service. */
 #define RECORD_OPTIONS   "options"
-#define RECORD_BEGUN     "begun" /* the options, while only the nodes have a new service */
+#define RECORD_BEGUN     "begun" /* the options, while only the nodes have the service */
 #define RECORD_NODES     "nodes"
 #define RECORD_PORT      "port"
 #define RECORD_EPOCH     "epoch"     /* of 0.4.0; it is only deleted */

@@ -3,9 +3,11 @@
  * What two services cannot share. A probe would take the other service for its own, and the failed
  * stop would fence the node.
  */
+#include "base/text.h"
 #include "cluster/known_services.h"
 #include "cluster/resources.h"
 #include "definition/command_line.h"
+#include "definition/shell.h"
 #include "design/parts.h"
 
 #include <fnmatch.h>
@@ -177,9 +179,12 @@ check_gateways(struct design *d, struct list taken)
     const bool forwards_all =
         d->routes.n > 0 && d->definition->given[KEY_FORWARDED_PORTS] == nullptr;
     const struct list open =
-        FIND(d, "crm_config/*/nvpair[contains(@name, '-setup-options')][not(contains(@value, ' "
-                "--forwarded-ports '))][contains(concat(' ', @value, ' '), ' --service nat ') or "
-                "contains(@value, ' --vpn-connection ')]");
+        FIND(d,
+             "crm_config/*/nvpair[contains(@name, "
+             "'-setup-options')][@name!='%s'][not(contains(@value, ' "
+             "--forwarded-ports '))][contains(concat(' ', @value, ' '), ' --service nat ') or "
+             "contains(@value, ' --vpn-connection ')]",
+             record_name(d->name, RECORD_OPTIONS));
 
     REFUSE_IF(d, forwards_all && taken.n > 0, KEY_FORWARDED_PORTS,
               "The gateway would also open port %s of another service to its own clients. Name the "
@@ -208,6 +213,55 @@ check_gateways(struct design *d, struct list taken)
               d->name, words(open));
 }
 
+static bool
+is_below(const char *inner, const char *outer)
+{
+    return is_set(outer) && text_begins_with(inner, pool_format("%s/", outer));
+}
+
+/* The nodes know only the disks that the cluster has, and not those of an earlier service of the
+ * file. */
+static void
+check_disks(struct design *d)
+{
+    for (const struct xml_node **n =
+             SELECT(d->cib->root, "crm_config/*/nvpair[contains(@name, '%s')]",
+                    record_name("", RECORD_OPTIONS));
+         *n != nullptr && !d->is_installed && d->v.disk.n > 0; n++) {
+        struct map options = map_of(list_of("--name --example"));
+        struct definition other = {.name = ""};
+
+        if (command_line_read(d->t, shell_split(cib_attribute(*n, "value")), &options, &other) !=
+            nullptr) {
+            continue;
+        }
+        const char *name = map_get(options, "--name");
+        const char *directory =
+            design_parameter(d, pool_format("%s-filesystem", name), "directory");
+        const struct list volumes =
+            list_of(with_replaced(definition_get(&other, KEY_DISK), ",", ' '));
+        const struct list own = map_items(d->v.disk);
+
+        EACH (volume, own) {
+            /* The name of a device may stand for another volume after a boot. */
+            REFUSE_IF(d,
+                      is_set(directory) && list_has(volumes, *volume) &&
+                          strstr(*volume, "=vol-") != nullptr,
+                      KEY_DISK, "disk: the volume %s belongs to %s; attach another one.",
+                      "disk: ボリューム %s は %s "
+                      "が使用しています。別のボリュームをアタッチしてください。",
+                      *volume, name);
+        }
+        REFUSE_IF(d, is_below(d->v.directory, directory) || is_below(directory, d->v.directory),
+                  KEY_DIRECTORY,
+                  "directory: %s and %s of %s would hide each other; choose one that is neither "
+                  "above nor below that.",
+                  "directory: %1$s と %3$s の %2$s "
+                  "は互いを隠してしまいます。上位でも下位でもないディレクトリを指定してください。",
+                  d->v.directory, directory, name);
+    }
+}
+
 static void
 add(struct design *d)
 {
@@ -229,7 +283,10 @@ add(struct design *d)
     check_values(d, others);
     check_units(d, others);
     check_ports(d, others, taken);
-    if (!d->is_installed) {
+    check_disks(d);
+    if (!d->is_installed || design_changes(d, KEY_FORWARDED_PORTS) ||
+        design_changes(d, KEY_VPN_CONNECTION) || design_changes(d, KEY_GATEWAYS) ||
+        d->ports.n > d->old->ports.n) {
         check_gateways(d, taken);
     }
 }

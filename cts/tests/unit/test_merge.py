@@ -542,6 +542,73 @@ def test_same_server_as_another_kind_of_service_is_refused(empty, agent, keys):
 def test_gateway_does_not_open_the_port_of_a_service(web):
     assert "would also open port 8080" in web.refusal({"nat": NAT})
     assert "+ nat group nat" in web.apply({"nat": NAT | {"forwarded-ports": 443}})
+    assert "would also open port 8080" in web.refusal({"nat": NAT})
+
+
+@pytest.mark.parametrize(
+    ("keys", "said"),
+    [
+        (DISK | {"directory": "/other"}, "a=vol-1 belongs to web"),
+        ({"disk": {"a": "vol-3", "b": "vol-4"}, "directory": "/data/shop"}, "hide each other"),
+    ],
+)
+def test_disks_of_one_file_are_compared(empty, keys, said):
+    assert said in empty.refusal({"web": WEB | DISK | {"directory": "/data"}, "shop": SHOP | keys})
+
+
+def test_name_may_begin_with_that_of_another_service(empty):
+    both = {"web": WEB, "web-ascs": SHOP}
+    empty.apply(both)
+    assert empty.apply(both) == []
+    assert empty.apply(empty.export()) == []
+
+
+def test_monitors_need_different_intervals(empty):
+    same = {"db": {"intervals": {"monitor-Promoted": "1min", "monitor-Unpromoted": "60s"}}}
+    for _ in ("new", "installed"):
+        assert "two monitors of db" in empty.refusal({"web": REPLICATED | {"resources": same}})
+        empty.apply({"web": REPLICATED})
+
+
+@pytest.mark.parametrize("record", ["options", "begun"])
+def test_record_of_a_former_name_does_not_own_the_database(empty, record):
+    """The first record outlives a deletion by pcs, and the second a removal without all nodes."""
+    empty.apply({"old": REPLICATED})
+    (options,) = empty.values("crm_config//*[@name='old-setup-options']", "value")
+    empty.remove("old")
+    empty.run("crm_attribute", f"--name=old-setup-{record}", f"--update={options}")
+    empty.apply({"new": REPLICATED})
+    before = empty.values("resources//*")
+    assert list(yaml.safe_load(empty.export())["services"]) == ["new"]
+    assert empty.remove("old") == ["- old service postgresql"]
+    assert empty.values("resources//*") == before
+
+
+def test_interrupted_removal_does_not_name_the_last_active_node_of_a_later_one(empty):
+    empty.apply({"web": REPLICATED})
+    empty.run("crm_attribute", "--name=web-setup-left-node", "--update=a")
+    set_by_hand(empty, "db-clone", "target-role", "Stopped", "--meta")
+    empty.settle()
+    empty.remove("web")
+    assert empty.values("crm_config//*[@name='web-setup-left-node']") == []
+
+
+def test_exported_file_has_no_secret_and_resets_nothing(web):
+    for resource, name, value in [
+        ("web-service", "check_url", "http://monitor:HUNTER1@localhost:8080/"),
+        ("web-service", "check", "PGPASSWORD=HUNTER2 psql -c 'select 1'"),
+        ("web-vip", "external_id", "HUNTER3"),
+    ]:
+        set_by_hand(web, resource, name, value)
+    web.set(pair("web-service", "start"), value="run --title 受注")
+    web.settle()
+    for _ in range(2):
+        text = web.export()
+        assert "HUNTER" not in text
+        assert web.apply(text) == []
+    assert "write the value out" in web.refusal(text.replace("select 1", "select 2"))
+    web.remove("web")
+    assert "write the value out" in web.refusal(text)
 
 
 def test_service_is_not_added_behind_the_open_ports_of_a_gateway(empty):
@@ -603,6 +670,13 @@ def test_service_starts_second_and_restarts_only_if_it_needs_the_other(empty, ke
     empty.delete("//lrm")
     started = actions(empty)
     assert started.index("start web-service") < started.index("start shop-service")
+
+
+@pytest.mark.parametrize("key", ["needs", "with"])
+def test_failed_record_of_the_other_service_stops_nothing_else(empty, key):
+    empty.apply({"web": WEB | {"dns-name": "web.a.b"}, "shop": SHOP | {key: "web"}})
+    failed = f"--op-inject=web-name_monitor_60000@{empty.places()['web-name']}=1"
+    assert actions(empty, failed) == ["stop web-name", "start web-name"]
 
 
 def test_service_waits_for_the_promotion_of_a_database(empty):
