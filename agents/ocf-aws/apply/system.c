@@ -251,8 +251,8 @@ change_service(struct system *s, struct planned *p)
     }
     PASS_PROBLEM(change_remove(&c, d->anchor));
     PASS_PROBLEM(change_merge(&c, d));
-    p->is_changed = s->effects.lines.n > n_lines;
-    if (p->is_changed) {
+    p->is_changed = c.has_new_keys || s->effects.lines.n > n_lines;
+    if (s->effects.lines.n > n_lines) {
         note_affected(s, &c);
     }
     record(s, d);

@@ -19,7 +19,7 @@ struct planned {
     const struct design *old;    /* nullptr if the cluster does not have the service */
     bool changes_aws;
     bool is_superseded; /* another service has its ids and its files on the nodes */
-    bool is_changed;    /* in the cluster */
+    bool is_changed;    /* in the cluster or in its keys */
     struct map secrets;
     struct {
         struct visit *items;
