@@ -285,6 +285,8 @@ plan_service(struct system *s, const struct definition *d)
     PASS_PROBLEM(masks_lift(s->t, &s->live, p.old, &plain));
     p.design = recall_design(&scene, &plain, p.old != nullptr, p.old);
     PASS_PROBLEM(design_problem(p.design));
+    const size_t n_lines = s->effects.lines.n;
+
     problem = change_service(s, &p);
     if (problem != nullptr) {
         return definition_blame(d, N_KEYS, problem);
@@ -296,7 +298,8 @@ plan_service(struct system *s, const struct definition *d)
                  aws_text(p.old, is_set(topic) ? change_get_pair(health, "instance_attributes",
                                                                  "notify_topic")
                                                : p.old->v.notify_topic));
-    for (size_t i = 0; (p.changes_aws || p.is_changed) && i < p.design->notices.n; i++) {
+    for (size_t i = 0; (p.changes_aws || s->effects.lines.n > n_lines) && i < p.design->notices.n;
+         i++) {
         list_add(&s->effects.notes, pool_format("%s: %s", d->name, p.design->notices.items[i]));
     }
     APPEND(s->services, p);

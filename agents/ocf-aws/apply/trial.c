@@ -92,11 +92,16 @@ static void
 note_actions(struct system *s, const struct xml_node *actions)
 {
     OCF_CLEANUP(services_done) struct services services = {};
+    OCF_CLEANUP(services_done) struct services future = {};
 
     services_collect(&s->live, &services);
+    services_collect(&s->result, &future);
     for (const struct xml_node **n = SELECT(actions, "rsc_action"); *n != nullptr; n++) {
         const struct service *service = services_containing(&s->live, &services, A(*n, "resource"));
-        const char *name = pool_format("%s", service != nullptr ? service->name : "cluster");
+        const struct service *owner =
+            service != nullptr ? service
+                               : services_containing(&s->result, &future, A(*n, "resource"));
+        const char *name = pool_format("%s", owner != nullptr ? owner->name : "cluster");
         const char *node = or_else(A(*n, "node"), A(*n, "source"));
         const char *target = A(*n, "dest");
         const bool interrupts =

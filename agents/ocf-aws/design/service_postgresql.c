@@ -79,7 +79,9 @@ add_on_disk(struct design *d)
     set_parameter(r, "bindir", d->v.programs,
                   WHY("The paths of PostgreSQL.", "PostgreSQL のパス。"));
     set_parameter(r, "pgdata", pool_format("%s/postgresql", d->v.directory), AS_ABOVE);
-    set_parameter(r, "socketdir", d->sockets, AS_ABOVE);
+    /* An upgraded database may have its socket in /tmp, and a change would restart it. */
+    set_parameter(r, "socketdir", or_else(design_parameter(d, r->id, "socketdir"), d->sockets),
+                  AS_ABOVE);
     set_parameter(r, "logfile", pool_format("/var/log/postgresql/%s.log", d->name), AS_ABOVE);
     set_parameter(r, "pgport", has_usual_port ? "" : d->v.port,
                   WHY("The port of the database.", "データベースのポート。"));
