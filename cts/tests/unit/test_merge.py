@@ -112,6 +112,7 @@ def test_service_is_understood_changed_and_removed(empty, keys, commit):
     keys = NET | keys
     if commit:
         install_release(empty, commit, keys)
+        keys |= yaml.safe_load(empty.export())["services"]["web"]
     else:
         empty.apply({"web": keys})
     before = empty.values("resources//*")
