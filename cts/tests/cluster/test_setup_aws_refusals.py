@@ -55,6 +55,13 @@ def test_things_of_others_are_refused_together(account):
     assert not re.search("(delete|deregister|disassociate) (it|that)", said)
 
 
+def test_things_of_others_in_the_same_file_are_refused(account):
+    group = "--target-group {targets[web]}"
+    shop = f"{group} --probe-port 3991 --check-port 8081"
+    account.write_file("web", {"web": f"{group} --probe-port 3990", "shop": shop})
+    assert re.search(r"shop: target-group \S+ belongs to \S+:web;", account.refusal())
+
+
 def test_targets_on_another_port_are_refused(account):
     account.write(f"{WAYS['balancer'][1]} --check-port 8400 --more-ports udp/8080")
     assert "sends clients to tcp port 8080" in account.refusal()
