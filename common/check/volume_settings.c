@@ -80,7 +80,8 @@ is_check(const struct cib *c, const struct xml_node *resource)
 static bool
 is_check_on_each_node(const struct cib *c, const struct xml_node *resource)
 {
-    return is_check(c, resource) && xml_select(resource, "ancestor::clone") != nullptr;
+    return is_check(c, resource) && xml_select(resource, "ancestor::clone") != nullptr &&
+           !resource_is_disabled(c, resource);
 }
 
 /* Return the directory of the volume to which a check writes. */

@@ -42,6 +42,14 @@ add_health(struct work *w, struct definitions all)
     return STATUS_OK;
 }
 
+static enum status
+write_aws(struct work *w)
+{
+    return system_changes_aws(&w->s, true) || has_option(w, OPTION_OUTPUT)
+               ? work_write_aws(w, "applied", "--revoke")
+               : STATUS_OK;
+}
+
 /* The nodes may have worked for hours, so the change is planned anew. */
 static enum status
 change_cluster(struct work *w, struct definitions all)
@@ -64,7 +72,8 @@ change_cluster(struct work *w, struct definitions all)
     WORK(w, trial_commit(w->op->t, &w->s.live, &w->s.result));
     w->s.services = confirmed.services;
     operation_end_turn(w->op);
-    return STATUS_OK;
+    /* From now on, no later run could tell that AWS has something to lose. */
+    return write_aws(w);
 }
 
 /* --- the result --- */
@@ -202,6 +211,7 @@ carry_out(struct work *w, struct definitions all)
          "クラスターに変更を反映しました。サービスの起動を待っています");
     STEP(work_settle(w));
     WORK(w, nodes_act(&w->nodes, &w->s, "started"));
+    WORK(w, nodes_act(&w->nodes, &w->s, "tried"));
     courier_done(&w->nodes.courier);
     return work_settle(w);
 }
@@ -226,15 +236,21 @@ apply(struct operation *op)
     WORK(&w, nodes_check_absent(&w.nodes, &w.s));
     WORK(&w, nodes_look(&w.nodes, &w.s));
     view_plan(&w.s, has_option(&w, OPTION_VERBOSE));
+    if (system_changes_aws(&w.s, false)) {
+        TELL(op,
+             "This needs a change of AWS. Unless that is done, first have the aws.sh of \"ocf-aws "
+             "plan\" run.",
+             "AWS の変更が必要です。未実施なら、先に \"ocf-aws plan\" が作成する aws.sh "
+             "を実行してください。");
+    }
     if (w.s.effects.lines.n > 0) {
         STEP(carry_out(&w, all));
     } else if (system_writes(&w.s)) {
         STEP(change_cluster(&w, all));
+    } else {
+        STEP(write_aws(&w));
     }
     STEP(await_services(&w));
-    if (system_changes_aws(&w.s, true) || has_option(&w, OPTION_OUTPUT)) {
-        STEP(work_write_aws(&w, "applied", "--revoke"));
-    }
     if (op->has_changed) {
         TELL(op, "To learn whether a failover would work, run: ocf-aws check",
              "フェイルオーバーできるかどうかは、次のコマンドで確認できます: ocf-aws check");

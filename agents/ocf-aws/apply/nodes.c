@@ -317,6 +317,9 @@ plan_visits(const struct nodes *n, const struct system *s, struct planned *p)
     if (!s->is_removal && (is_set(d->v.import) || (d->v.remote_nodes.n > 0 && !d->v.replica))) {
         APPEND(p->visits, ((struct visit){"started", .node = d->first_node}));
     }
+    for (size_t i = 0; is_new && !s->is_removal && is_set(d->v.check) && i < names.n; i++) {
+        APPEND(p->visits, ((struct visit){"tried", .node = names.items[i]}));
+    }
     const typeof(p->visits) all = p->visits;
 
     p->visits.n = 0;

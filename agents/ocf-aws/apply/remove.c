@@ -2,15 +2,17 @@
 /* `ocf-aws remove` takes a service out of the cluster. Its data stays. */
 #include "apply/work.h"
 #include "cli/commands.h"
+#include "cluster/resources.h"
 
 /* Pacemaker would stop deleted resources in any order, such as a disk before its database. */
 static enum status
-stop_resources(struct work *w)
+stop_resources(struct work *w, struct list ids)
 {
     OCF_CIB struct cib stopped = {};
 
+    WORK(w, work_read_cluster(w));
     cib_copy(&w->s.live, &stopped);
-    change_stop(w->s.effects.removed, &stopped);
+    change_stop(ids, &stopped);
     /* Afterwards no node is active, so the record of the last one comes now. */
     const char *name = record_name(w->op->call->argument, RECORD_LEFT_NODE);
 
@@ -18,7 +20,7 @@ stop_resources(struct work *w)
                   record_get(&w->s.result, w->op->call->argument, RECORD_LEFT_NODE));
     WORK(w, trial_commit(w->op->t, &w->s.live, &stopped));
     STEP(work_settle(w));
-    EACH (id, w->s.effects.removed) {
+    EACH (id, ids) {
         /* The marker for the quorum device may serve another service. */
         if (!is_same(*id, MARKER) &&
             simulation_instance(w->op->o.plan.before, *id, false, nullptr) != nullptr) {
@@ -29,6 +31,23 @@ stop_resources(struct work *w)
         }
     }
     return STATUS_OK;
+}
+
+/* `ocf-aws start` undoes an interrupted stop, but knows nothing of plain clones, such as the check
+ * of a volume. So these stop last. */
+static enum status
+stop_service(struct work *w)
+{
+    struct list own = {};
+
+    EACH (id, w->s.effects.removed) {
+        const struct xml_node *clone =
+            xml_select(resource_find(&w->s.live, *id), "ancestor-or-self::clone");
+
+        list_add(&own, clone == nullptr || resource_is_promotable(clone) ? *id : "");
+    }
+    STEP(stop_resources(w, own));
+    return own.n == w->s.effects.removed.n ? STATUS_OK : stop_resources(w, w->s.effects.removed);
 }
 
 /* A later service of this name must not find the ticket granted. */
@@ -116,7 +135,7 @@ remove_service(struct operation *op)
     WORK(&w, system_plan_removal(&w.s, name));
     w.s.services = confirmed.services;
     STEP(operation_begin(op, TEXT(op, "stopping %s", "%s を停止しています", name)));
-    STEP(stop_resources(&w));
+    STEP(stop_service(&w));
     STEP(delete_resources(&w, name));
     WORK(&w, nodes_act(&w.nodes, &w.s, "node"));
     STEP(work_write_aws(&w, "removed", "--remove"));

@@ -213,6 +213,40 @@ def test_all_tiers_fail_over_under_a_writer(operator):
     operator.wait_well()
 
 
+def test_interrupted_removal_leaves_the_check_of_the_volume(operator):
+    first, wait = operator.nodes[0], "/srv/failing/crm_resource"
+    fails = '#!/bin/sh\n[ "$1" != --wait ] && PATH=${PATH#*:} exec crm_resource "$@"'
+    operator.run(
+        first, "sh", "-ec", f'mkdir /srv/failing; echo "$0" >{wait}; chmod 755 {wait}', fails
+    )
+    operator.remove("orders")
+    remove = "PATH=/srv/failing:$PATH ocf-aws remove --yes erpdb"
+    assert operator.attempt(first, "sh", "-c", remove).returncode == REFUSED
+    assert "Stopped" in configuration(operator)
+    operator.run(first, "crm_resource", "--wait")
+    operator.run(first, "ocf-aws", "start", "erpdb")
+    assert "Stopped" not in configuration(operator)
+    operator.apply(NAME)
+
+    role = ["crm_resource", "--resource=erpdb-volume-clone", "--meta"]
+    operator.run(first, *role, "--set-parameter=target-role", "--parameter-value=Stopped")
+    assert "volume-unchecked" in operator.attempt(first, "ocf-aws", "status", "--json").stdout
+    operator.run(first, *role, "--delete-parameter=target-role")
+
+
+def test_check_that_asks_the_active_node_is_reported(operator):
+    file = f"services: {{jobs: {{service: scripts, start: 'python3 {SERVICE} 8100 &', stop: 'true', check: '%s'}}}}"
+    addresses = [operator.run(node, "hostname", "-I").split()[0] for node in operator.nodes]
+    asks = [f"curl -sf -m 2 http://{address}:8100/" for address in addresses]
+    operator.write_file("jobs", file % " || ".join(asks))
+    refused = operator.try_apply("jobs")
+    assert refused.returncode == REFUSED
+    assert "the check of jobs also passes on" in refused.stdout
+    operator.write_file("jobs", file % "curl -sf -m 2 http://localhost:8100/")
+    operator.apply("jobs")
+    operator.remove("jobs")
+
+
 def test_service_is_removed_only_after_those_that_name_it(operator):
     first = operator.nodes[0]
     refused = operator.attempt(first, "ocf-aws", "remove", "--yes", "erpdb")
