@@ -83,7 +83,7 @@ def set_by_hand(cluster, resource, name, value, *options):
 
 def install_release(cluster, commit, keys):
     """Give the cluster the service web as a release has made it, without a record of its options."""
-    options = ["--name=web", *TWO.split(), f"--region={REGION}", "--output=old"]
+    options = f"--name web {TWO} --region {REGION} --output old".split()
     for name, value in (NET | keys).items():
         text = ",".join(map("=".join, value.items())) if isinstance(value, dict) else value
         options += [f"--{name}"] if value is True else [f"--{name}", str(text)]
