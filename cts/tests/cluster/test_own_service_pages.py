@@ -39,7 +39,7 @@ def starts(lab):
 def test_raised_timeout_restarts_nothing(operator):
     lab, first = operator.lab, operator.nodes[0]
     query = ["cibadmin", "--query", "--xpath", START_TIMEOUT]
-    assert 'timeout="300s"' in operator.run(first, *query)
+    assert 'timeout="5min"' in operator.run(first, *query)
     before = starts(lab)
 
     shown = yaml.safe_load(definition("docs/set-up/service.md", "A service that starts slowly"))
@@ -48,7 +48,7 @@ def test_raised_timeout_restarts_nothing(operator):
     operator.apply("shop")
     operator.run(first, "crm_resource", "--wait")
 
-    assert 'timeout="360s"' in operator.run(first, *query)
+    assert 'timeout="6min"' in operator.run(first, *query)
     assert starts(lab) == before > 0
 
 
