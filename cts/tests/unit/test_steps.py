@@ -93,12 +93,14 @@ def joined(variables, script, removing):
     stubs = (
         f'removing={removing}; step() {{ printf "%s\\n" "$@"; }}; is_own_drbd_file() {{ false; }}'
     )
-    stubs += "; has_data() { false; }; cp() { :; }"
+    stubs += "; has_data() { false; }; cp() { :; }; fail() { :; }; is_active_here() { :; }"
+    stubs += "; change() { :; }; is_disk_mounted() { :; }"
     main = step(f"script-{script}")
     said = subprocess.check_output(["sh", "-c", f"{head}{step('plan')}{stubs}\n{main}"], text=True)
     taken = said.split()
     taken = taken[: taken.index("remove") + 1] if removing else taken
-    names = ("plan", "queries", "helpers", *taken)
+    inner = re.findall(r"^step (\S+)$", step(*taken), re.MULTILINE)
+    names = ("plan", "queries", "helpers", *inner, *taken)
     # A removal ends in the middle of its script.
     text = f"#!/bin/sh\nset -eu\n{head}{step(*names)}{main * (not removing)}"
     return {*names, f"script-{script}"}, text
@@ -107,7 +109,8 @@ def joined(variables, script, removing):
 def test_shellcheck_accepts_the_joined_steps_of_each_script(tmp_path):
     """A variable that no step assigns would end a script half way."""
     programs, seen = {}, set()
-    runs = [("node", "yes"), *((one, "") for one in ("node", "data", "started", "secrets"))]
+    scripts = sorted(file.stem.removeprefix("script-") for file in STEPS.glob("script-*.sh"))
+    runs = [("node", "yes"), *((script, "") for script in scripts)]
     for number, options in enumerate(SERVICES):
         files = design(tmp_path / str(number), f"--name shop --clients 10.0.0.0/16 {options}")
         for script, removing in runs:
