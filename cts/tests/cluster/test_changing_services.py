@@ -80,9 +80,10 @@ def remove(operator, node):
 
 
 def install_by_release(operator, commit, *options):
-    old = release.build(commit) / "build/bin/ocf-aws"
-    operator.run("n1", str(old), "setup", "--name=web", "--output=old", *options)
-    operator.run("n1", "sh", "old/cluster.sh", "xml")
+    # The scripts call the ocf-aws of their own release.
+    old = ["sh", "-c", f'PATH={release.build(commit)}/build/bin:$PATH exec "$@"', "sh"]
+    operator.run("n1", *old, "ocf-aws", "setup", "--name=web", "--output=old", *options)
+    operator.run("n1", *old, "sh", "old/cluster.sh", "xml")
     operator.run("n1", "rm", "-r", "old")
 
 
