@@ -221,7 +221,7 @@ def test_interrupted_removal_leaves_the_check_of_the_volume(operator):
     )
     operator.remove("orders")
     remove = "PATH=/srv/failing:$PATH ocf-aws remove --yes erpdb"
-    assert operator.attempt(first, "sh", "-c", remove).returncode == REFUSED
+    assert operator.attempt(first, "sh", "-c", remove).returncode == setup.INCOMPLETE
     assert "Stopped" in configuration(operator)
     operator.run(first, "crm_resource", "--wait")
     operator.run(first, "ocf-aws", "start", "erpdb")
@@ -240,7 +240,7 @@ def test_check_that_asks_the_active_node_is_reported(operator):
     asks = [f"curl -sf -m 2 http://{address}:8100/" for address in addresses]
     operator.write_file("jobs", file % " || ".join(asks))
     refused = operator.try_apply("jobs")
-    assert refused.returncode == REFUSED
+    assert refused.returncode == setup.INCOMPLETE
     assert "the check of jobs also passes on" in refused.stdout
     operator.write_file("jobs", file % "curl -sf -m 2 http://localhost:8100/")
     operator.apply("jobs")
