@@ -120,6 +120,7 @@ a_replicated_database_needs_a_check_of_its_volume_on_each_node(void **)
         DB CHECK("/none/a/d"),
         DB BIND("/none/a", FENCES("20")),
         DB CLONE(BIND("/none/a", FENCES("10"))),
+        DB CLONE(META(PAIR("target-role", "Stopped")) BIND("/none/a", FENCES("20"))),
         DB CLONE(RESOURCE("other", "Dummy", PAIR("directory", "/none/a"), FENCES("20"))),
         "<master>" RESOURCE("db", "pgsql", PAIR("pgdata", "/none/a/db"), "") "</master>",
     };

@@ -228,11 +228,6 @@ def test_interrupted_removal_leaves_the_check_of_the_volume(operator):
     assert "Stopped" not in configuration(operator)
     operator.apply(NAME)
 
-    role = ["crm_resource", "--resource=erpdb-volume-clone", "--meta"]
-    operator.run(first, *role, "--set-parameter=target-role", "--parameter-value=Stopped")
-    assert "volume-unchecked" in operator.attempt(first, "ocf-aws", "status", "--json").stdout
-    operator.run(first, *role, "--delete-parameter=target-role")
-
 
 def test_check_that_asks_the_active_node_is_reported(operator):
     file = f"services: {{jobs: {{service: scripts, start: 'python3 {SERVICE} 8100 &', stop: 'true', check: '%s'}}}}"
