@@ -264,7 +264,8 @@ def files(lab: Lab) -> set[str]:
         argv += ["-path", other, "-prune", "-o"]
     argv += ["(", "-type", "d", "-printf", "%p\\n", "-o", "-printf", "%p %s %T@\\n", ")"]
     found = lab.exec("n1", *argv).stdout.splitlines()
-    return {line for line in found if not line.startswith(LOG_FILE)}
+    # All agents share the directory of the marks for `ocf-aws is-active`, so only a mark counts.
+    return {line for line in found if not line.startswith(LOG_FILE)} - {f"{RSCTMP}/ocf-aws-active"}
 
 
 @pytest.mark.basic
