@@ -5,6 +5,7 @@
 #include "cluster/resources.h"
 
 constexpr uint64_t FOLLOW_MS = 1000;
+constexpr int LOOKS_AT_START = 120;
 
 static bool
 has_option(const struct work *w, enum option_id id)
@@ -107,10 +108,14 @@ is_on_its_way(const struct work *w)
     EACH (p, w->s.services) {
         const struct service *s = service_of(w, p);
 
-        /* The agent of a new database compares the nodes before it offers one. */
+        /* The agent of a database compares the nodes before it offers one, also after an apply that
+         * was killed. */
+        const bool is_starting =
+            is_set(p->design->data_resource) && w->n_looks < LOOKS_AT_START &&
+            (p->old == nullptr || operation_finding(w->op, "database-starting") != nullptr);
+
         if (s != nullptr &&
-            (s->state == SERVICE_MOVING || (s->state == SERVICE_DOWN && p->old == nullptr &&
-                                            is_set(p->design->data_resource) && w->n_looks < 60))) {
+            (s->state == SERVICE_MOVING || (s->state == SERVICE_DOWN && is_starting))) {
             return true;
         }
     }
