@@ -68,6 +68,18 @@ simulation_done(struct simulation *s)
     xml_done(&s->document);
 }
 
+/*
+ * `crm_resource --wait` cannot tell this. It never returns beside a degraded result of an unmanaged
+ * resource, and in Pacemaker 3.0 it takes a failed monitor for a running one.
+ */
+bool
+simulation_is_at_rest(const struct simulation *s)
+{
+    return xml_select(s->before, "../transition/*[self::rsc_action[@op!='cancel'] or "
+                                 "self::fencing_action] | resources//resource[" SIMULATION_IS_BUSY
+                                 "]") == nullptr;
+}
+
 const struct xml_node *
 simulation_instance(const struct xml_node *state, const char *resource, bool promoted,
                     const char *node)

@@ -14,6 +14,11 @@ struct simulation {
     const struct xml_node *after;  /* the same, once the scheduler's actions have succeeded */
 };
 
+/* XPath condition for an instance whose start, stop, promotion or demotion has begun. */
+#define SIMULATION_IS_BUSY                                                                         \
+    "(@role='Starting' or @role='Stopping' or @role='Promoting' or @role='Demoting' or (@pending " \
+    "and @pending != 'Monitoring'))"
+
 /*! \brief Keep a resource from a node in a copy of the CIB. */
 void simulation_ban(const struct cib *copy, const char *resource, const char *node);
 
@@ -28,6 +33,9 @@ int simulation_run(const struct cib *c, struct deadline d, struct simulation *re
 void simulation_done(struct simulation *s);
 
 #define OCF_SIMULATION OCF_CLEANUP(simulation_done)
+
+/*! \brief Whether no action is under way, and the scheduler has none that could begin. */
+bool simulation_is_at_rest(const struct simulation *s);
 
 /*!
  * \brief Find an active instance of a primitive

@@ -4,7 +4,6 @@
 #include "cli/commands.h"
 #include "cluster/resources.h"
 
-constexpr uint64_t FOLLOW_MS = 1000;
 constexpr int LOOKS_AT_START = 120;
 
 static bool
@@ -173,7 +172,7 @@ await_services(struct work *w)
 
     while (is_on_its_way(w)) {
         w->n_looks++;
-        STEP(operation_follow(w->op, FOLLOW_MS));
+        STEP(operation_follow(w->op, WORK_FOLLOW_MS));
     }
     EACH (p, w->s.services) {
         const char *fault = find_fault(w, p);

@@ -2,7 +2,6 @@
 #include "apply/work.h"
 
 #include "apply/facts.h"
-#include "base/program.h"
 
 const char *
 work_read_cluster(struct work *w)
@@ -80,17 +79,11 @@ work_compare(const struct work *w, const struct effects *confirmed)
 enum status
 work_settle(struct work *w)
 {
-    static const char *const argv[] = {"crm_resource", "--wait", "--timeout=24h", nullptr};
-    struct operation *op = w->op;
-    struct err e = {};
-    const int rc = program_run(argv, nullptr, op->deadline, nullptr, &e);
-
-    if (rc == -ERR_TIMEOUT) {
-        return GIVE_UP(op, "the cluster is still at work, and goes on without this command",
-                       "クラスターはまだ処理中です。処理はこのコマンドの終了後も続きます");
+    STEP(operation_look(w->op));
+    while (!simulation_is_at_rest(&w->op->o.plan)) {
+        STEP(operation_follow(w->op, WORK_FOLLOW_MS));
     }
-    STEP(operation_expect(op, rc, &e));
-    return operation_look(op);
+    return STATUS_OK;
 }
 
 enum status

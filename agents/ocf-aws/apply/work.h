@@ -35,6 +35,8 @@ enum status work_take_turn(struct work *w);
 /*! \brief Refuse a new plan that has a line which \p confirmed lacks. */
 const char *work_compare(const struct work *w, const struct effects *confirmed);
 
+constexpr uint64_t WORK_FOLLOW_MS = 1000;
+
 /*! \brief Wait until the cluster has nothing left to do, and look. */
 enum status work_settle(struct work *w);
 

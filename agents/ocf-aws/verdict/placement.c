@@ -10,11 +10,6 @@
 /* A move is a passing state while none of its steps takes longer than this. */
 constexpr int STEP_S = 180;
 
-/* XPath condition for an instance whose start, stop, promotion or demotion has begun. */
-#define IS_BUSY                                                                                    \
-    "(@role='Starting' or @role='Stopping' or @role='Promoting' or @role='Demoting' or (@pending " \
-    "and @pending != 'Monitoring'))"
-
 const struct xml_node *
 placement_node(const struct overview *o, const char *node)
 {
@@ -29,7 +24,8 @@ works(const struct overview *o, const struct xml_node *instance)
 {
     const struct xml_node *node = placement_node(o, simulation_node_of(instance));
 
-    return xml_select(instance, "self::*[@failed='false'][not(" IS_BUSY ")]") != nullptr &&
+    return xml_select(instance, "self::*[@failed='false'][not(" SIMULATION_IS_BUSY ")]") !=
+               nullptr &&
            cib_is(node, "online", "true") && !cib_is(node, "unclean", "true");
 }
 

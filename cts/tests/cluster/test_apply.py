@@ -214,10 +214,12 @@ def test_all_tiers_fail_over_under_a_writer(operator):
 
 
 def test_interrupted_removal_leaves_the_check_of_the_volume(operator):
-    first, wait = operator.nodes[0], "/srv/failing/crm_resource"
-    fails = '#!/bin/sh\n[ "$1" != --wait ] && PATH=${PATH#*:} exec crm_resource "$@"'
+    first, tool = operator.nodes[0], "/srv/failing/cibadmin"
+    fails = """#!/bin/sh
+        PATH=${PATH#*:} cibadmin "$@" || exit
+        [ "$1" != --patch ] || ! grep -q Stopped "$3" || kill -INT $PPID"""
     operator.run(
-        first, "sh", "-ec", f'mkdir /srv/failing; echo "$0" >{wait}; chmod 755 {wait}', fails
+        first, "sh", "-ec", f'mkdir /srv/failing; echo "$0" >{tool}; chmod 755 {tool}', fails
     )
     operator.remove("orders")
     remove = "PATH=/srv/failing:$PATH ocf-aws remove --yes erpdb"
