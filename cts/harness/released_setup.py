@@ -16,6 +16,10 @@ class ReleasedOperator(Operator):
         self.copy_files(name, *others, source=first)
         self.copy_files(f"{name}/aws.sh", self.desk, source=first)
 
+    def adapt(self, example: str, name: str, *options: str) -> None:
+        """These releases have no examples, so the options must be complete."""
+        self.write_files(name, *options)
+
     def try_apply(self, name: str, *options: str) -> subprocess.CompletedProcess:
         """Run node.sh on each node, and then cluster.sh, which may fail."""
         for node in self.nodes:

@@ -198,7 +198,10 @@ def _protect(operator: Operator, name: str, ways: dict[str, str]) -> None:
         options = f"--service postgresql --clients {clients} --remote-nodes {remote}".split()
         options += ways[site.region].split() + ["--replica"] * (site is sites[1])
         operator.cluster = site.cluster
-        operator.write_files(name, *options)
+        if HOST in options:
+            operator.adapt(f"seed-8-{CITIES[site.region]}", name, *options)
+        else:
+            operator.write_files(name, *options)
         operator.run_aws(name)
         if site is sites[0]:
             operator.apply(name)

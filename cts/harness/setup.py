@@ -46,6 +46,13 @@ def file_of(name: str) -> str:
     return f"{name}/{name}.yaml"
 
 
+def example_text(example: str) -> str:
+    """Return an example without the keys that stand in for a cluster."""
+    text = (EXAMPLES / f"{example}.yaml").read_text()
+    text = re.sub(r"^  (region|nodes): .*\n", "", text, flags=re.MULTILINE)
+    return re.sub(r"^cluster:\n(  #.*\n)*(?=services:)", "", text, flags=re.MULTILINE)
+
+
 def new_account(scenario: dict[str, Any]) -> dict[str, Any]:
     """Take the roles of the nodes, and the routes of the virtual addresses, out of a scenario."""
     for node in scenario["nodes"].values():
@@ -156,9 +163,7 @@ class Operator:
 
     def adapt(self, example: str, name: str, *options: str) -> None:
         """Save an example of one service with another name and the values of options, and plan it."""
-        text = (EXAMPLES / f"{example}.yaml").read_text()
-        text = re.sub(r"^  (region|nodes): .*\n", "", text, flags=re.MULTILINE)
-        text = re.sub(r"^cluster:\n(  #.*\n)*(?=services:)", "", text, flags=re.MULTILINE)
+        text = example_text(example)
         self.write_file(name, re.sub(r"(?<=\nservices:\n)  \S+:", f"  {name}:", text))
         # setup prints the new text of a file that it has not written.
         argv = ["ocf-aws", "setup", "--name", name, "--output", name, *options]

@@ -109,7 +109,7 @@ def protect(operator: Operator) -> None:
             --vpn-peers {peers} --vpn-local-networks {clients(region)},{OWN_NETWORKS[region]}
             --forwarded-ports {_FORWARDED}
             --ping-source {inner_address(region)} --ping-target {inner_address(far)}"""
-        operator.write_files("gateway", *choices.split())
+        operator.adapt(f"seed-8-{CITIES[region]}-gateways", "gateway", *choices.split())
         operator.run_aws("gateway")
         operator.apply("gateway")
 

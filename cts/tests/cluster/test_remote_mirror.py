@@ -15,7 +15,7 @@ from harness.remote_database import HOST, complete_until
 from harness.setup import Operator, draw, formed
 from lab import history, power
 from lab.state import until
-from lab.topology import PREMISES_CIDR, REGION, SCENARIOS
+from lab.topology import REGION, SCENARIOS
 
 pytestmark = [pytest.mark.long, pytest.mark.machines, pytest.mark.setup]
 
@@ -30,11 +30,11 @@ def mirrored(label, *more):
     drawn, scenario = draw(), close(SCENARIOS["peered-regions"](2))
     with formed(lab_name(label), scenario, drawn, machines=True, round_trip_ms=10) as lab:
         operator, nodes = Operator(lab, desk="tokyo"), lab.topology.nodes.values()
-        options = f"""--service postgresql --dns-name {HOST} --clients {PREMISES_CIDR}
-            --regions {",".join(f"{one.name}={one.region}" for one in nodes)}
+        options = f"""--regions {",".join(f"{one.name}={one.region}" for one in nodes)}
             --instances {",".join(f"{one.name}={one.instance}" for one in nodes)}
             --disk {",".join(f"{one.name}=/dev/nvme1n1" for one in nodes)}"""
-        operator.protect(drawn.name, *options.split(), *more)
+        operator.adapt("seed-7", drawn.name, *options.split(), *more)
+        operator.run_files(drawn.name)
         run(lab, f'runuser -u postgres -- psql -h /tmp -c "{SCHEMA}"', operator.nodes[0])
         wait_served_by(lab, operator.nodes[0])
         print_commit_times(lab)

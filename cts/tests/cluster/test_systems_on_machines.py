@@ -216,6 +216,8 @@ def test_replaced_node_can_take_over():
         setup.join(lab, lab.name, new)
         setup.wait_formed(lab)
         run(lab, "crm_resource --wait", active)
+        # The cluster's configuration alone formats nothing.
+        lab.exec(new, "cmp", "--bytes=16M", VOLUME, "/dev/zero")
         # The first node may be the new one. It then gets the keys from the cluster.
         ids = (f"{one}={volume_ids.current(lab.files, one, volume.DATA)}" for one in operator.nodes)
         operator.protect(drawn.name, f"--disk={','.join(ids)}")
