@@ -70,7 +70,9 @@ def test_exported_file_restarts_nothing(operator):
     assert planned.returncode != setup.REFUSED
     assert "This interrupts" not in planned.stdout
     with upgrading.undisturbed(operator.lab):
+        assert "create-" not in operator.run_aws("all", "--verbose").replace("create-tags", "")
         operator.apply("all")
+    operator.wait_well()
     assert operator.plan("all").returncode == setup.SAME
     assert 'id="by-hand"' in operator.section("constraints")
 
