@@ -5,6 +5,7 @@ import json
 import re
 import subprocess
 from functools import partial
+from secrets import token_hex
 
 from lab.handle import Lab
 from lab.state import REPOSITORY
@@ -72,7 +73,7 @@ def run_by_prompt(lab: Lab, block: str, answers: str = "") -> None:
 
 def administrator(lab: Lab, region: str = REGION) -> list[str]:
     """Create a user who may do everything; return the variables with the key."""
-    iam = partial(lab.control.aws, region, "iam", UserName="administrator")
+    iam = partial(lab.control.aws, region, "iam", UserName=f"administrator-{token_hex(4)}")
     iam("CreateUser")
     iam("PutUserPolicy", PolicyName="all", PolicyDocument=json.dumps(allow("*")))
     key = iam("CreateAccessKey")["AccessKey"]

@@ -46,10 +46,9 @@ check_users(const struct change *c, const struct xml_node *resource)
 
 /* The order of another service's `after` goes with an address, but not with the whole service. */
 static bool
-only_waits_for(const struct xml_node *constraint, const char *id, const char *anchor)
+only_waits_for(const struct xml_node *constraint, const char *id)
 {
-    return !is_same(id, anchor) && cib_is(constraint, "symmetrical", "false") &&
-           cib_is(constraint, "first", id) &&
+    return cib_is(constraint, "symmetrical", "false") && cib_is(constraint, "first", id) &&
            strstr(A(constraint, "id"), pool_format("-after-%s", id)) != nullptr;
 }
 
@@ -66,7 +65,7 @@ remove_if_needless(const struct change *c, const struct xml_node *n, const char 
         foreign = is_foreign(c, *id) ? *id : foreign;
     }
     if (removed != nullptr && foreign != nullptr && !is_own &&
-        !only_waits_for(n, removed, anchor)) {
+        (list_has(c->removed, anchor) || !only_waits_for(n, removed))) {
         return PROBLEM(c->t,
                        "the constraint %1$s ties %2$s to %3$s. If it comes from after, needs or "
                        "with, first apply a file without that key. Otherwise delete it: cibadmin "

@@ -28,7 +28,8 @@ why_absent(const struct system *s, const struct xml_node *state, const char *nam
         return PROBLEM(s->t, "it is in standby; see: ocf-aws undrain --help",
                        "スタンバイ中です。ocf-aws undrain --help を参照してください");
     }
-    if (cib_is(node, "maintenance", "true")) {
+    if (cib_is(node, "maintenance", "true") ||
+        cib_boolean(cib_property(&s->live, "maintenance-mode", nullptr), false)) {
         return PROBLEM(s->t, "it is in maintenance", "メンテナンス中です");
     }
     if (xml_select(state,

@@ -274,11 +274,13 @@ as_neighbour(const struct design *d)
         d->mains.n > 0 ? blueprint_find(&d->b, d->mains.items[d->mains.n - 1]) : nullptr;
     struct neighbour n = {d->name, d->anchor, .is_promotable = is_set(d->promoted)};
 
-    EACH (r, d->b.resources) {
-        if (server != nullptr && is_same(or_else(server->group, ""), d->anchor) &&
-            is_same(or_else((*r)->group, ""), d->anchor) && (*r)->rank > server->rank) {
-            n.anchor = server->id;
-            list_add(&n.followers, (*r)->id);
+    /* Unlike the group, the server stays the right anchor when the service gains an address. */
+    if (server != nullptr && is_same(or_else(server->group, ""), d->anchor)) {
+        n.anchor = server->id;
+        EACH (r, d->b.resources) {
+            if (is_same(or_else((*r)->group, ""), d->anchor) && (*r)->rank > server->rank) {
+                list_add(&n.followers, (*r)->id);
+            }
         }
     }
     EACH (id, d->followers) {

@@ -680,6 +680,17 @@ def test_failed_record_of_the_other_service_stops_nothing_else(empty, key):
     assert actions(empty, failed) == ["stop web-name", "start web-name"]
 
 
+@pytest.mark.parametrize("key", ["after", "needs", "with"])
+def test_relation_outlasts_a_new_address_of_the_other_service(empty, key):
+    named = {"web": WEB | {"dns-name": "web.a.b"}}
+    empty.apply({"web": WEB, "shop": SHOP | {key: "web"}})
+    empty.apply(named)
+    assert "No service is interrupted" in empty.said
+    assert "first apply a file without that key" in empty.refusal_to_remove("web")
+    empty.apply(named | {"shop": SHOP})
+    assert empty.values("constraints/rsc_order") == empty.values("constraints/rsc_colocation") == []
+
+
 def test_service_waits_for_the_promotion_of_a_database(empty):
     empty.apply({"web": REPLICATED, "shop": SHOP | {"after": "web"}})
     assert "shop-service" not in empty.places()
