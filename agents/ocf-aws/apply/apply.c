@@ -42,6 +42,27 @@ add_health(struct work *w, struct definitions all)
     return STATUS_OK;
 }
 
+/* A service that the change moves needs a standby that is as ready as for a switchover. */
+static enum status
+check_moves(struct work *w)
+{
+    struct operation *op = w->op;
+
+    STEP(w->s.moves.n > 0 ? operation_check(op) : STATUS_OK);
+    EACH (move, w->s.moves) {
+        const struct service *s = services_named(op->o.cib, &op->o.services, move->key);
+        const struct standby *b = s == nullptr ? nullptr : service_standby(s, move->value);
+
+        if (b != nullptr && (b->takeover == TAKEOVER_NO || b->takeover == TAKEOVER_UNKNOWN)) {
+            operation_explain(op, s, nullptr);
+            return GIVE_UP(op, "the change would move %s to %s, which is not ready for it [%s]",
+                           "この変更で %s は %s に移動しますが、移動先の準備ができていません [%s]",
+                           move->key, move->value, b->why->id);
+        }
+    }
+    return STATUS_OK;
+}
+
 static enum status
 write_aws(struct work *w)
 {
@@ -238,6 +259,7 @@ apply(struct operation *op)
     }
     WORK(&w, nodes_survey(&w.nodes, &w.s));
     WORK(&w, nodes_check_absent(&w.nodes, &w.s));
+    STEP(check_moves(&w));
     WORK(&w, nodes_look(&w.nodes, &w.s));
     view_plan(&w.s, has_option(&w, OPTION_VERBOSE));
     if (system_changes_aws(&w.s, false)) {

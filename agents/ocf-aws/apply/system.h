@@ -40,7 +40,9 @@ struct system {
     struct effects effects;
     typeof((struct effects){}.lines) actions; /* of Pacemaker */
     struct list interrupted;                  /* the names of services */
-    struct list running;                      /* the resources that must run afterwards */
+    struct list restarted;                    /* the resources that stop, and must start again */
+    struct map moves;    /* the services that change their node, and that node */
+    struct list running; /* the resources that must run afterwards */
 };
 
 /* --- system.c --- */
@@ -73,7 +75,8 @@ void system_done(struct system *s);
 /*! \brief Find out what Pacemaker would stop and start, and refuse what would do harm. */
 const char *trial_schedule(struct system *s);
 
-/*! \brief Ask the agents whether their changed resources could start. Not while a lease is held. */
+/*! \brief Ask the agents whether their changed or restarted resources could start. Not while a
+ * lease is held. */
 const char *trial_validate(const struct system *s, const char *node);
 
 /*! \brief Make all changes from one CIB to another at once. Other changes of the meantime stay. */

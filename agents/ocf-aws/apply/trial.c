@@ -108,6 +108,12 @@ note_actions(struct system *s, const struct xml_node *actions)
             service != nullptr && !pool_has_word("start promote reload", A(*n, "action"));
 
         list_add(&s->interrupted, interrupts ? name : "");
+        if (interrupts && pool_has_word("move restart", A(*n, "action"))) {
+            list_add(&s->restarted, pool_format("%s", A(*n, "resource")));
+        }
+        if (service != nullptr && pool_has_word("move promote", A(*n, "action"))) {
+            map_set(&s->moves, name, pool_format("%s", or_else(target, node)));
+        }
         APPEND(s->actions,
                ((struct plan_line){name, "", '~',
                                    pool_format("%s %s%s%s%s%s", A(*n, "action"), A(*n, "resource"),
@@ -123,7 +129,8 @@ trial_schedule(struct system *s)
     OCF_SIMULATION struct simulation x = {};
     struct err e = {};
 
-    s->interrupted = s->running = (struct list){};
+    s->interrupted = s->restarted = s->running = (struct list){};
+    s->moves = (struct map){};
     s->actions.n = 0;
     if (s->effects.touched.n + s->effects.affected.n == 0) {
         return nullptr;
@@ -177,6 +184,12 @@ validate(const struct system *s, const struct xml_node *resource, const char *no
         if (finding_is(f, "validation-not-run") ||
             (finding_exit_code(f) != 0 && f->kind->scope == SCOPE_RESOURCE)) {
             finding_line(f, &text);
+            if (finding_is(f, "no-answer")) {
+                return PROBLEM(
+                    s->t, "%s could not start now; run this again when AWS answers: %s",
+                    "%s は現在起動できません。AWS が応答するようになってから再実行してください: %s",
+                    resource_id(resource), buf_str(&text));
+            }
             return resource_is_address(&s->result, resource)
                        ? PROBLEM(s->t,
                                  "%s could not start, so first have the aws.sh of \"ocf-aws plan\" "
@@ -198,12 +211,17 @@ trial_validate(const struct system *s, const char *node)
 {
     OCF_CLOSE int fd = memfd_create("cib", MFD_CLOEXEC);
     const char *problem = nullptr;
+    struct list ids = {};
 
     if (setenv("CIB_file", offer_cib(fd, &s->result), 1) != 0) {
         no_memory();
     }
-    for (size_t i = 0; problem == nullptr && i < s->effects.touched.n; i++) {
-        const char *id = s->effects.touched.items[i];
+    list_add_all(&ids, s->effects.touched);
+    EACH (id, s->restarted) {
+        list_add(&ids, resource_is_address(&s->result, resource_find(&s->result, *id)) ? *id : "");
+    }
+    for (size_t i = 0; problem == nullptr && i < ids.n; i++) {
+        const char *id = ids.items[i];
         const struct xml_node *resource = resource_find(&s->result, id);
 
         if (resource_is_address(&s->result, resource) ||

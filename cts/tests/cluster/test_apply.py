@@ -163,6 +163,21 @@ def test_change_and_its_revert_restart_nothing(operator):
     assert configuration(operator).count("<nvpair") == before.count("<nvpair")
 
 
+def test_change_moves_nothing_that_could_not_start(operator):
+    lab, first = operator.lab, operator.nodes[0]
+    (other,) = set(operator.nodes) - {operator.active("erpdb-address")}
+    operator.run(first, "ocf-aws", "switchover", "orders", "--to", other)
+    before = configuration(operator)
+    operator.write_file("moved", FILE.replace("after: erpdb", "with: erpdb"))
+    for kind, node in (("refuse", None), ("denied", operator.active("erpdb-address"))):
+        lab.fault("ec2", kind, node=node)
+        refused = operator.try_apply("moved")
+        lab.clear_faults()
+        assert (refused.returncode, "orders" in refused.stdout) == (REFUSED, True)
+    assert configuration(operator) == before
+    operator.wait_well()
+
+
 def test_changes_by_hand_are_exported_or_reset(operator):
     first = operator.nodes[0]
     by_hand = '<op id="orders-service-start" timeout="300"/>'
