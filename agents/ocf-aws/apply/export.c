@@ -89,7 +89,10 @@ tune_time(struct exporter *x, const struct design *design, const struct xml_node
         return;
     }
     value = value != nullptr ? value : pool_format("%llus", ms / MS_PER_S);
-    if (key == N_KEYS || design->mains.n != 1 || !list_has(design->mains, resource_id(resource)) ||
+    /* That key would also change check_timeout. */
+    if (key == N_KEYS ||
+        (key == KEY_MONITOR_TIMEOUT && cib_is(resource, "type", "generic-service")) ||
+        design->mains.n != 1 || !list_has(design->mains, resource_id(resource)) ||
         definition_tuning(&x->d, resource_id(resource), aspect, name) != nullptr ||
         definition_set(x->scene->t, &x->d, key, value) != nullptr) {
         tune(x, resource, aspect, name, value);

@@ -8,6 +8,11 @@ static const struct text why_given = {"The file gives this value.", "ファイ�
 static void
 limit_times(const struct design *d, struct resource *r)
 {
+    if (is_same(r->agent, "ocf:aws:generic-service")) {
+        const bool is_too_long = cib_duration_ms(d->v.monitor_timeout) > HOUR_MS;
+
+        set_parameter(r, "check_timeout", is_too_long ? "1h" : d->v.monitor_timeout, why_given);
+    }
     EACH (op, r->ops) {
         const bool is_monitor = is_same(op->name, "monitor");
         const char *timeout = is_monitor                   ? d->v.monitor_timeout

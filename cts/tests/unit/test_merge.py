@@ -215,6 +215,14 @@ def test_longer_timeout_interrupts_nothing(web):
     assert "No service is interrupted." in web.said
 
 
+def test_monitor_timeout_gives_the_check_its_time(web):
+    web.set("resources//op[@id='web-service-monitor']", timeout="90s")
+    assert web.apply(web.export()) == []
+    web.apply({"web": WEB | {"monitor-timeout": "2min"}})
+    assert web.values(pair("web-service", "check_timeout"), "value") == ["2min"]
+    assert web.apply(web.export()) == []
+
+
 def test_service_that_the_file_does_not_name_is_left_alone(web):
     before = web.values("resources/group[@id='web']//*", "value")
     plan = web.apply({"shop": SHOP})
