@@ -411,13 +411,19 @@ has_first_run(const struct cib *c, const struct xml_node *order, const struct xm
     return true;
 }
 
+const struct xml_node **
+services_start_orders(const struct cib *c)
+{
+    return xml_select_all(c->root,
+                          MANDATORY_ORDERS "[not(@first-action='stop' or @first-action='demote' or "
+                                           "@then-action='stop' or @then-action='demote')]");
+}
+
 const struct service *
 services_awaited_by(const struct cib *c, const struct services *list, const struct service *s,
                     const struct xml_node *state)
 {
-    OCF_FREE const struct xml_node **all = xml_select_all(
-        c->root, MANDATORY_ORDERS "[not(@first-action='stop' or @first-action='demote' or "
-                                  "@then-action='stop' or @then-action='demote')]");
+    OCF_FREE const struct xml_node **all = services_start_orders(c);
 
     for (size_t i = 0; all[i] != nullptr; i++) {
         const struct service *first =

@@ -148,6 +148,9 @@ struct service *services_host_of(const struct cib *c, const struct services *lis
 bool services_follows(const struct cib *c, const struct services *list, const struct service *s,
                       const struct service *leader);
 
+/*! \brief Return the orders that hold a start back; null-terminated, free with free(). */
+const struct xml_node **services_start_orders(const struct cib *c);
+
 /*!
  * \brief Find a service that \p s must start after, and that does not run in a simulated state
  *

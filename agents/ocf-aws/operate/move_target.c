@@ -98,6 +98,13 @@ move_require_movable(struct operation *op, const struct service *s)
     return STATUS_OK;
 }
 
+/* The service that another one would wait for after a failover keeps running during a move. */
+static bool
+is_ready(const struct standby *b)
+{
+    return b->takeover == TAKEOVER_YES || b->why == catalogue_find("failover-depends");
+}
+
 /* A node that is known to be unable gets no service, whatever the options say. */
 static const char *
 objection(const struct operation *op, const struct service *s, const struct standby *b)
@@ -121,7 +128,7 @@ static const char *
 try_target(struct operation *op, const struct service *s, const struct standby *b, bool must_stay,
            struct move *ret)
 {
-    const char *why = objection(op, s, b);
+    const char *why = is_ready(b) ? nullptr : objection(op, s, b);
 
     why = why == nullptr ? move_plan(op, s, b->node, ret) : why;
     why = why == nullptr && must_stay ? move_would_return(op, s, b->node) : why;
@@ -129,7 +136,7 @@ try_target(struct operation *op, const struct service *s, const struct standby *
         why =
             TEXT(op, "%s is no standby of %s", "%s は %s の待機系ではありません", b->node, s->name);
     }
-    if (why == nullptr && b->takeover == TAKEOVER_YES) {
+    if (why == nullptr && is_ready(b)) {
         TELL(op, "%s can take over %s", "%s は %s を引き継げます", b->node, s->name);
     } else if (why == nullptr) {
         TELL(op, "%s may be unable to take over %s [%s]; going on, as --force says",

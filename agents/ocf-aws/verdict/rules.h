@@ -58,6 +58,9 @@ void data_nodes_check(struct overview *o);
 /*! \brief Find out which nodes could take over each service. */
 void takeover_check(struct overview *o);
 
+/*! \brief For takeover_check(): pass a verdict on to the services that start after its own. */
+void awaited_check(struct overview *o);
+
 /*! \brief Report replicated data that has most of its copies in one Availability Zone. */
 void data_zones_check(struct overview *o, const struct service *s);
 

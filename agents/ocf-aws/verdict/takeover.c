@@ -569,6 +569,9 @@ takeover_check(struct overview *o)
         for (size_t i = 0; i < s->n_standbys; i++) {
             follow_hosts(o, s, &s->standbys[i]);
         }
+    }
+    awaited_check(o);
+    for (struct service *s = o->services.items; s < o->services.items + o->services.n; s++) {
         if (s->state == SERVICE_RUNNING) {
             (void)overview_drop(o, is_irrelevant, s);
             conclude(o, s);

@@ -27,6 +27,14 @@
     <remedy>start {first}, or repair it or its standbys, as its findings say</remedy>
     <remedy-ja>{first} を起動するか、その検出項目に従って {first} またはその待機系を修復する</remedy-ja>
   </finding>
+  <finding id="failover-depends" scope="resource" severity="warning">
+    <cause>after a failover, {service} would wait on {node} for {first}, which is not known to fail over</cause>
+    <cause-ja>フェイルオーバー後、{node} の {service} は {first} の起動を待ちますが、{first} がフェイルオーバーできるとは確認できていません</cause-ja>
+    <remedy>repair the standbys of {first}, as its findings say</remedy>
+    <remedy-ja>{first} の検出項目に従って、その待機系を修復する</remedy-ja>
+    <details>Both services run on the same node. A switchover of the waiting one alone still works.</details>
+    <details-ja>2 つのサービスは同じノードで稼働しています。待つ側のサービスだけを切り替えることはできます。</details-ja>
+  </finding>
   <finding id="standby-tunnel-down" scope="resource" severity="warning" failover="impossible">
     <cause>the tunnel {connection} is down on {node}, so it could not serve clients</cause>
     <cause-ja>{node} はトンネル {connection} が切断されているため、引き継いでも通信できません</cause-ja>

@@ -174,6 +174,16 @@ def test_service_that_outlives_the_other_one_cannot_fail_over() -> None:
     assert "takeover-held-back" in problems(answer)
 
 
+@pytest.mark.parametrize("relation", [[], AFTER, NEEDS], ids=["none", "after", "needs"])
+def test_service_cannot_fail_over_without_the_one_that_it_waits_for(relation: list[Change]) -> None:
+    denied = '<finding id="iam-denied" resource="vip" error="IAM denies ec2:ReplaceRoute"/>'
+    _, found = services(RUNS, *relation, add("report[@node='n2']/part[@kind='resource']", denied))
+    assert (found["web"]["failover"], found["job"]["failover"]) == (
+        "no",
+        "no" if relation else "yes",
+    )
+
+
 def test_node_that_apply_has_not_prepared_is_named() -> None:
     assert services(RUNS, prepared("web", "n1", "n2"), prepared("job", "n1", "n2"))[0]["code"] == OK
     changes = [RUNS, prepared("web", "n1", "n2"), prepared("job", "n1")]
