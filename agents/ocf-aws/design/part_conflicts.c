@@ -49,9 +49,11 @@ check_values(struct design *d, const char *others)
 
     EACH (address, d->addresses) {
         REFUSE_IF(d, list_has(used, *address), KEY_IP,
-                  "The address %s belongs to another resource of the cluster; choose another one.",
+                  "The address %s belongs to another resource of the cluster; choose another one. "
+                  "To rename a service, first remove it.",
                   "アドレス %s "
-                  "は、クラスターの別のリソースが使用しています。別のアドレスを指定してください。",
+                  "は、クラスターの別のリソースが使用しています。別のアドレスを指定してください。サ"
+                  "ービス名を変えるには、先に remove してください。",
                   *address);
     }
     for (size_t i = 0; i < ARRAY_LEN(exclusive); i++) {
