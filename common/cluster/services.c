@@ -45,6 +45,7 @@ can_be_service(const struct cib *c, const struct xml_node *top)
     return first != nullptr && strcmp(resource_agent(c, first, "class"), "stonith") != 0 &&
            !resource_has_type(c, first, "remote") &&
            !resource_has_type(c, first, "instance-health") &&
+           cib_setting(top, "meta_attributes", SERVICE_RELAY, nullptr) == nullptr &&
            (!resource_is_cloned(top) || resource_is_promotable(top));
 }
 

@@ -15,6 +15,9 @@ struct finding_kind;
  * companion: a service of its own that follows its host, and whose failures leave the host alone.
  */
 
+/* The meta attribute of a resource that only passes a restart from one service to another. */
+#define SERVICE_RELAY "aws-relay"
+
 enum service_state {
     SERVICE_RUNNING,
     SERVICE_MOVING, /* Pacemaker is starting it, or is about to move it */

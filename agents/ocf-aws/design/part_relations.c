@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* The keys `after`, `needs` and `with`. */
+#include "cluster/services.h"
 #include "design/parts.h"
 
 static const struct neighbour *
@@ -44,6 +45,38 @@ add_order(struct design *d, const char *first, const char *action, bool restarts
     }
 }
 
+static void
+colocate(struct design *d, const char *name, const char *id, const struct neighbour *n,
+         struct text why)
+{
+    struct constraint *c = blueprint_colocate(&d->b, pool_format("%s-with-%s", name, n->anchor), id,
+                                              n->anchor, n->is_promotable, why);
+
+    map_set(&c->attributes, "influence", "false");
+}
+
+static void
+add_relay(struct design *d, const struct neighbour *n)
+{
+    const struct text why = {
+        "Pacemaker restarts a service for a promotion only if both are on the same node. This "
+        "resource "
+        "moves with the promoted role, and so restarts the service on any node.",
+        "Pacemaker "
+        "が昇格に合わせてサービスを再起動するのは、両者が同じノードにある場合だけである。このリソー"
+        "スは稼働系とともに移動し、どのノードのサービスも再起動させる。"};
+    struct resource *r = RESOURCE(d, pool_format("%s-follows-%s", d->name, n->name),
+                                  "ocf:heartbeat:Dummy", .rank = RANK_CHECK, .why = why);
+
+    set_meta(r, SERVICE_RELAY, "true",
+             WHY("It belongs to neither service.", "どちらのサービスにも属さない。"));
+    set_timeouts(r, "start=60s stop=60s");
+    colocate(d, r->id, r->id, n, why);
+    (void)blueprint_order(&d->b, pool_format("%s-after-promotion", r->id), n->anchor, "promote",
+                          r->id, why);
+    add_order(d, r->id, "start", true);
+}
+
 /* An address may restart because of AWS, which must not stop this service. */
 static void
 follow(struct design *d, enum key_id key, const char *name)
@@ -58,15 +91,13 @@ follow(struct design *d, enum key_id key, const char *name)
         add_order(d, *id, "start", false);
     }
     if (key == KEY_WITH) {
-        struct constraint *c =
-            blueprint_colocate(&d->b, pool_format("%s-with-%s", d->name, n->anchor), d->anchor,
-                               n->anchor, n->is_promotable,
-                               WHY("The service runs where the other one is active. Without "
-                                   "influence, its failures never move that one.",
-                                   "相手のサービスの稼働系ノードで動かす。influence "
-                                   "を無効にして、故障しても相手を移動させない。"));
-
-        map_set(&c->attributes, "influence", "false");
+        colocate(d, d->name, d->anchor, n,
+                 WHY("The service runs where the other one is active. Without "
+                     "influence, its failures never move that one.",
+                     "相手のサービスの稼働系ノードで動かす。influence "
+                     "を無効にして、故障しても相手を移動させない。"));
+    } else if (key == KEY_NEEDS && n->is_promotable) {
+        add_relay(d, n);
     }
 }
 

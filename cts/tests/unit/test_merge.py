@@ -708,6 +708,30 @@ def test_service_waits_for_the_promotion_of_a_database(empty):
     assert {"promote db", "start web-vip", "start web-address"} <= set(before), done
 
 
+@pytest.mark.parametrize("node", ["a", "b"])
+@pytest.mark.parametrize(("key", "restarts"), [("after", False), ("needs", True)])
+def test_service_on_any_node_restarts_with_the_database_that_it_needs(empty, key, restarts, node):
+    def promote(where, score):
+        scoring = ["--lifetime=reboot", "--name=master-db", f"--update={score}"]
+        empty.run("crm_attribute", f"--node={where}", *scoring)
+
+    empty.apply({"web": REPLICATED, "shop": SHOP | {key: "web"}})
+    empty.edit("constraints", f'<rsc_location id="here" rsc="shop" node="{node}" score="1000"/>')
+    promote("a", 1000)
+    empty.settle()
+    assert empty.places()["shop-service"] == node
+    promote("a", "-INFINITY")
+    promote("b", 1000)
+    done = actions(empty)
+    assert "promote db" in done
+    assert ("stop shop-service" in done, "start shop-service" in done) == (restarts, restarts)
+    empty.settle()
+    assert empty.apply(empty.export()) == []
+    empty.apply({"shop": SHOP})
+    assert "No service is interrupted" in empty.said
+    assert [name for name in empty.places() if "follows" in name] == []
+
+
 def test_service_follows_another_and_its_failures_never_move_that(empty):
     empty.apply({"web": WEB, "nightly": TIMER | {"with": "web"}})
     node = empty.places()["web-service"]
