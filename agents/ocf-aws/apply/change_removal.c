@@ -44,12 +44,15 @@ check_users(const struct change *c, const struct xml_node *resource)
     return nullptr;
 }
 
-/* The order of another service's `after` goes with an address, but not with the whole service. */
+/* The orders of another service's relation go with an address, but not with the whole service. */
 static bool
 only_waits_for(const struct xml_node *constraint, const char *id)
 {
-    return cib_is(constraint, "symmetrical", "false") && cib_is(constraint, "first", id) &&
-           strstr(A(constraint, "id"), pool_format("-after-%s", id)) != nullptr;
+    const char *ending =
+        pool_format(cib_is(constraint, "first", id) ? "-after-%s" : "-stops-before-%s", id);
+
+    return cib_is(constraint, "symmetrical", "false") &&
+           strstr(A(constraint, "id"), ending) != nullptr;
 }
 
 static const char *

@@ -20,19 +20,25 @@ find_neighbour(struct design *d, enum key_id key, const char *name)
     return nullptr;
 }
 
-/* An order that is not symmetrical only holds a start back. */
-static void
-add_order(struct design *d, const char *first, const char *action, bool restarts)
+static const char *
+first_server(const struct design *d)
 {
     const struct resource *own =
         d->mains.n > 0 ? blueprint_find(&d->b, d->mains.items[0]) : nullptr;
 
-    if (own == nullptr) {
+    return own == nullptr ? nullptr : resource_outer_id(own);
+}
+
+/* An order that is not symmetrical only holds a start back. */
+static void
+add_order(struct design *d, const char *first, const char *action, bool restarts)
+{
+    if (first_server(d) == nullptr) {
         return;
     }
     struct constraint *c = blueprint_order(
         &d->b, pool_format("%s-%s-%s", d->name, restarts ? "needs" : "after", first), first, action,
-        resource_outer_id(own),
+        first_server(d),
         restarts
             ? WHY("The service starts after the other one, and stops before it.",
                   "相手のサービスの後に起動し、その前に停止する。")
@@ -89,6 +95,14 @@ follow(struct design *d, enum key_id key, const char *name)
     add_order(d, n->anchor, n->is_promotable ? "promote" : "start", key != KEY_AFTER);
     EACH (id, n->followers) {
         add_order(d, *id, "start", false);
+        if (key != KEY_AFTER && first_server(d) != nullptr) {
+            (void)CONSTRAIN(
+                &d->b, "rsc_order", pool_format("%s-stops-before-%s", d->name, *id),
+                WHY("If both stop, the service can reach the other one until it has ended.",
+                    "両方が停止する場合、サービスは終了するまで相手に接続できる。"),
+                "first", first_server(d), "first-action", "stop", "then", *id, "then-action",
+                "stop", "kind", "Optional", "symmetrical", "false");
+        }
     }
     if (key == KEY_WITH) {
         colocate(d, d->name, d->anchor, n,

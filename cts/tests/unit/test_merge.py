@@ -699,6 +699,21 @@ def test_relation_outlasts_a_new_address_of_the_other_service(empty, key):
     assert empty.values("constraints/rsc_order") == empty.values("constraints/rsc_colocation") == []
 
 
+@pytest.mark.parametrize("key", ["needs", "with"])
+def test_address_of_the_other_service_stays_until_the_service_has_stopped(empty, key):
+    empty.apply({"web": WEB | {"dns-name": "web.a.b"}, "shop": SHOP | {key: "web"}})
+    ban = (
+        f'<rsc_location id="ban" rsc="web" node="{empty.places()["web-name"]}" score="-INFINITY"/>'
+    )
+    empty.edit("constraints", ban)
+    actions(empty, "--save-dotfile=graph")
+    edge = r'"shop-service_stop_0 \w" -> "web-name_stop_0 \w"'
+    assert re.search(edge, (empty.directory / "graph").read_text())
+    empty.settle()
+    empty.apply({"web": WEB})
+    assert [one for one in empty.values("constraints/*") if "web-name" in one] == []
+
+
 def test_service_waits_for_the_promotion_of_a_database(empty):
     empty.apply({"web": REPLICATED, "shop": SHOP | {"after": "web"}})
     assert "shop-service" not in empty.places()
