@@ -174,12 +174,18 @@ find_fault(const struct work *w, const struct planned *p)
         if (s->state != SERVICE_RUNNING ||
             (!resource_is_shared(*r) && list_has(w->s.running, (*r)->id) &&
              simulation_instance(o->plan.before, (*r)->id, false, nullptr) == nullptr)) {
-            return TEXT(w->op,
-                        "%s does not run. Remove the cause, and run \"ocf-aws check --repaired\"; "
-                        "or apply the former file",
-                        "%s が動いていません。原因を取り除いて \"ocf-aws check --repaired\" "
-                        "を実行するか、以前のファイルを apply してください",
-                        p->design->name);
+            const char *way_back =
+                p->old != nullptr
+                    ? TEXT(w->op, "apply the former file", "以前のファイルを apply してください")
+                    : TEXT(w->op, "take it back by: ocf-aws remove %s",
+                           "次のコマンドで取り消してください: ocf-aws remove %s", p->design->name);
+
+            return TEXT(
+                w->op,
+                "%s does not run. Remove the cause, and run \"ocf-aws check --repaired\"; or %s",
+                "%s が動いていません。原因を取り除いて \"ocf-aws check --repaired\" "
+                "を実行するか、%s",
+                p->design->name, way_back);
         }
     }
     TELL(w->op, "%s runs on %s", "%s は %s で稼働中です", p->design->name, s->active);
