@@ -342,7 +342,9 @@ xml_remove(const struct xml_node *n)
 void
 xml_set_attribute(const struct xml_node *n, const char *name, const char *value)
 {
-    if (n != nullptr) {
+    if (n != nullptr && value == nullptr) {
+        (void)xmlUnsetProp(node_of(n), (const xmlChar *)name);
+    } else if (n != nullptr) {
         (void)must_have(xmlSetProp(node_of(n), (const xmlChar *)name, (const xmlChar *)value));
     }
 }

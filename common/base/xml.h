@@ -126,7 +126,8 @@ const struct xml_node *xml_insert_copy(const struct xml_node *parent, const stru
 /*! \brief Remove and free an element with its content. */
 void xml_remove(const struct xml_node *n);
 
-/*! \brief Set an attribute. Does nothing if \p n is nullptr. */
+/*! \brief Set an attribute, or remove it if \p value is nullptr. Does nothing if \p n is nullptr.
+ */
 void xml_set_attribute(const struct xml_node *n, const char *name, const char *value);
 
 /*! \brief Append an element with its content as XML. Returns the same as buf_add(). */

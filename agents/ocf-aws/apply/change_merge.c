@@ -120,7 +120,16 @@ merge_operation(const struct change *c, const struct versions *v, const struct x
             xml_set_attribute(live, *name, A(op, *name));
         }
     }
-    if (!is_same(or_else(A(live, "on-fail"), "restart"), or_else(A(op, "on-fail"), "restart"))) {
+    const char *present = or_else(A(live, "on-fail"), "restart");
+
+    if (is_same(present, or_else(A(op, "on-fail"), "restart"))) {
+        return;
+    }
+    if (old != nullptr && is_same(present, or_else(A(old, "on-fail"), "restart"))) {
+        show_value(c, pool_format("%s on-fail", what), VALUES(A(live, "on-fail"), A(op, "on-fail")),
+                   false);
+        xml_set_attribute(live, "on-fail", xml_attribute(op, "on-fail"));
+    } else {
         leave(c, pool_format("on-fail (%s, %s)", v->id, A(op, "name")));
     }
 }

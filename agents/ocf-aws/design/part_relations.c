@@ -83,6 +83,33 @@ add_relay(struct design *d, const struct neighbour *n)
     add_order(d, r->id, "start", true);
 }
 
+static void
+stop_before(struct design *d, const char *id, const char *action)
+{
+    if (first_server(d) == nullptr) {
+        return;
+    }
+    (void)CONSTRAIN(&d->b, "rsc_order", pool_format("%s-stops-before-%s", d->name, id),
+                    WHY("If both stop, the service can reach the other one until it has ended.",
+                        "両方が停止する場合、サービスは終了するまで相手に接続できる。"),
+                    "first", first_server(d), "first-action", "stop", "then", id, "then-action",
+                    action, "kind", "Optional", "symmetrical", "false");
+}
+
+/* A fencing would move the other service, and a mandatory order would keep it from moving. */
+static void
+spare_host(struct design *d, const struct neighbour *n)
+{
+    stop_before(d, n->anchor, n->is_promotable ? "demote" : "stop");
+    EACH (id, d->mains) {
+        OP(blueprint_find(&d->b, *id), "stop", .on_fail = "block",
+           .why = WHY("After a failed stop the service starts nowhere, and the node of the other "
+                      "service is not fenced.",
+                      "停止に失敗したらどのノードでも起動せず、相手のサービスのノードはフェンシング"
+                      "しない。"));
+    }
+}
+
 /* An address may restart because of AWS, which must not stop this service. */
 static void
 follow(struct design *d, enum key_id key, const char *name)
@@ -92,17 +119,17 @@ follow(struct design *d, enum key_id key, const char *name)
     if (n == nullptr) {
         return;
     }
-    add_order(d, n->anchor, n->is_promotable ? "promote" : "start", key != KEY_AFTER);
+    const bool is_needed = list_has(d->v.needs, name);
+
+    add_order(d, n->anchor, n->is_promotable ? "promote" : "start", is_needed);
     EACH (id, n->followers) {
         add_order(d, *id, "start", false);
-        if (key != KEY_AFTER && first_server(d) != nullptr) {
-            (void)CONSTRAIN(
-                &d->b, "rsc_order", pool_format("%s-stops-before-%s", d->name, *id),
-                WHY("If both stop, the service can reach the other one until it has ended.",
-                    "両方が停止する場合、サービスは終了するまで相手に接続できる。"),
-                "first", first_server(d), "first-action", "stop", "then", *id, "then-action",
-                "stop", "kind", "Optional", "symmetrical", "false");
+        if (key != KEY_AFTER) {
+            stop_before(d, *id, "stop");
         }
+    }
+    if (key == KEY_WITH && !is_needed) {
+        spare_host(d, n);
     }
     if (key == KEY_WITH) {
         colocate(d, d->name, d->anchor, n,
@@ -121,10 +148,15 @@ add(struct design *d)
     d->has_topic[TOPIC_RELATIONS] = true;
     REFUSE_IF(d, is_set(d->v.with) && (d->data != &data_none || is_set(d->promoted)), KEY_WITH,
               "with is for a service without data of its own, because the data decides where this "
-              "one can run; take after or needs",
+              "one can run; take after",
               "with "
               "は、自身のデータを持たないサービス用です。データのあるサービスは、データによって稼働"
-              "ノードが決まります。after または needs を指定してください");
+              "ノードが決まります。after を指定してください");
+    REFUSE_IF(d, d->v.needs.n > 0 && is_set(d->promoted), KEY_NEEDS,
+              "needs is not for a replicated database, because it would restart the standby "
+              "during a failover; take after",
+              "needs は、レプリケーション構成のデータベースには指定できません。フェイルオーバー中に"
+              "待機系が再起動されるためです。after を指定してください");
     if (is_set(d->v.with)) {
         follow(d, KEY_WITH, d->v.with);
     }

@@ -757,6 +757,37 @@ def test_service_follows_another_and_its_failures_never_move_that(empty):
     assert actions(empty) == ["stop nightly-service"]
 
 
+@pytest.mark.parametrize(("host", "server"), [(WEB, "web-service"), (REPLICATED, "db")])
+def test_failed_stop_of_a_job_neither_fences_nor_holds_its_host(empty, host, server):
+    empty.apply({"web": host, "nightly": TIMER})
+    for name, score in (("a", 1000), ("b", 100)):
+        scoring = ["--lifetime=reboot", "--name=master-db", f"--update={score}"]
+        empty.run("crm_attribute", f"--node={name}", *scoring)
+    empty.settle()
+    empty.apply({"nightly": TIMER | {"with": "web"}})
+    empty.settle()
+    node = empty.places()["nightly-service"]
+    failed = f"--op-inject=nightly-service_stop_0@{node}=1"
+    assert "Fenc" not in empty.run("crm_simulate", "-S", "-x", empty.file, failed).stdout
+    assert actions(empty, failed) == []
+
+    empty.run("crm_standby", f"--node={node}", "--update=on")
+    planned = actions(empty)
+    assert planned.index("stop nightly-service") < planned.index(f"stop {server}")
+    taken_over = "promote db" if host is REPLICATED else "start web-service"
+    assert planned.index(taken_over) < planned.index("start nightly-service")
+    assert taken_over in actions(empty, failed)
+    assert "start nightly-service" not in actions(empty, failed)
+
+    empty.run("crm_standby", f"--node={node}", "--delete")
+    empty.apply({"nightly": TIMER})
+    assert "block" not in empty.file.read_text()
+
+
+def test_replicated_database_cannot_need_another_service(empty):
+    assert "take after" in empty.refusal({"web": REPLICATED | {"needs": "shop"}, "shop": SHOP})
+
+
 def test_relation_goes_with_its_key_and_holds_a_removal_back(web):
     constraints = web.values("constraints/*")
     web.apply({"shop": SHOP | {"after": "web"}})
