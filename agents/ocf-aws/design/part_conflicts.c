@@ -50,10 +50,12 @@ check_values(struct design *d, const char *others)
     EACH (address, d->addresses) {
         REFUSE_IF(d, list_has(used, *address), KEY_IP,
                   "The address %s belongs to another resource of the cluster; choose another one. "
-                  "To rename a service, first remove it.",
+                  "To rename a service, first remove it, and have the aws.sh --remove of that step "
+                  "run before the new plan.",
                   "アドレス %s "
                   "は、クラスターの別のリソースが使用しています。別のアドレスを指定してください。サ"
-                  "ービス名を変えるには、先に remove してください。",
+                  "ービス名を変えるには、先に remove し、新しい plan の前に、その aws.sh --remove "
+                  "を実行してください。",
                   *address);
     }
     for (size_t i = 0; i < ARRAY_LEN(exclusive); i++) {
