@@ -186,6 +186,9 @@ int dns_addresses(const struct addr *server, const char *name, int family, struc
  */
 bool visibility_monitor(struct ocf_ctx *ctx, struct err *why);
 
+/*! \brief The callback is_in_effect() of struct ocf_agent. */
+bool visibility_has_value(struct ocf_ctx *ctx);
+
 /*!
  * \brief Check whether a negative answer comes from a more specific zone than the agent's zone
  *

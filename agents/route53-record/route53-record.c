@@ -170,6 +170,7 @@ main(int argc, char **argv)
         .probe = probe,
         .acquire = acquire,
         .acquire_local = acquire_local,
+        .is_in_effect = visibility_has_value,
         .release_local = release_local,
         .release_remote = release_remote,
         .preflight = checks_preflight,

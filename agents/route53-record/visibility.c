@@ -295,3 +295,29 @@ visibility_monitor(struct ocf_ctx *ctx, struct err *why)
     note_resolved(ctx);
     return true;
 }
+
+/*
+ * Only a value that is the same on all nodes counts, because the answer may come from a cache. With
+ * a routing policy, it may be that of another record.
+ */
+bool
+visibility_has_value(struct ocf_ctx *ctx)
+{
+    const struct record *r = ctx->params;
+    struct err e = {};
+
+    if (r->value.word != VALUE_ADDRESSES || r->delete_on_stop || r->set_identifier != nullptr ||
+        record_find_wanted(ctx, &e) < 0) {
+        return false;
+    }
+    for (const struct addr_list *wanted = r->wanted; wanted < r->wanted + FAMILIES; wanted++) {
+        struct dns_answer answer;
+
+        if (wanted->n > 0 && (dns_addresses(&r->resolver, r->host, wanted->items[0].family,
+                                            ctx->deadline, &answer, &e) < 0 ||
+                              !record_has_exactly(&answer.addresses, wanted))) {
+            return false;
+        }
+    }
+    return true;
+}

@@ -78,6 +78,12 @@ struct ocf_agent {
     int (*acquire_local)(struct ocf_ctx *ctx, struct err *e);
 
     /*!
+     * Return whether clients get what acquire() would write, judged without the API. A start that
+     * the API does not answer then ends as a restart does. May be NULL.
+     */
+    bool (*is_in_effect)(struct ocf_ctx *ctx);
+
+    /*!
      * Restore what another program has removed from this host, if that is safe. Only a recurring
      * monitor with on_drift=repair calls this function. Returns whether it did. May be NULL.
      */

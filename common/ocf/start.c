@@ -71,6 +71,15 @@ may_end_move(const struct waiting *w)
     return !w->must_wait && (w->ctx->is_restart || !w->has_read);
 }
 
+static bool
+has_nothing_to_change(const struct waiting *w)
+{
+    const struct ocf_agent *agent = w->ctx->agent;
+
+    return restart_is_proven(w->ctx, w->last_run) ||
+           (agent->is_in_effect != nullptr && agent->is_in_effect(w->ctx));
+}
+
 /* Returns whether to retry. `arg` is a struct waiting, or NULL for a reload. */
 static bool
 note_error(void *arg, const struct err *e)
@@ -80,7 +89,7 @@ note_error(void *arg, const struct err *e)
     if (w != nullptr && e->code < 0 &&
         deadline_now_ms(w->ctx->deadline) - w->shown_ms >= SHOW_ERROR_MS) {
         ocf_show_awaited(w->ctx, e);
-        w->ctx->is_restart = !w->must_wait && restart_is_proven(w->ctx, w->last_run);
+        w->ctx->is_restart = !w->must_wait && has_nothing_to_change(w);
         w->move = w->ctx->is_restart ? LEASE_MOVE_BACK : ocf_planned_move(w->ctx);
         w->shown_ms = deadline_now_ms(w->ctx->deadline);
     }

@@ -938,6 +938,18 @@ def test_outage_of_route53_stops_no_resource(here: Runner, cloud: HostedZones, k
     assert cloud.values() == cloud.ours("n1")
 
 
+@pytest.mark.parametrize(("value", "code"), [("198.51.100.7", OK), ("198.51.100.8", FAILED)])
+def test_record_that_has_its_fixed_value_fails_over_without_route53(name, cloud, value, code):
+    fixed = {"name": WEB.rstrip("."), "value": "198.51.100.7"}
+    assert name.start("n1", **fixed).code == OK
+    cloud.lab.fault("route53", "e500")
+    assert name.stop("n1", **fixed).code == OK
+    fixed["value"] = value
+    assert name.start("n2", timeout_ms=25000, **fixed).code == code
+    cloud.remove_faults()
+    assert code == FAILED or name.monitor("n2", **fixed).code == OK
+
+
 @pytest.mark.parametrize("kind", ["throttle", "e503", "reset", "hang"])
 def test_passing_fault_is_invisible(name: Runner, cloud: HostedZones, kind: str) -> None:
     cloud.lab.fault("route53", kind, action=LIST, count=1 if kind == "hang" else 2)
