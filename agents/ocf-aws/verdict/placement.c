@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /* Find out from the scheduler's output where a service runs, and whether it is moving. */
+#include "cluster/failed_operation.h"
 #include "cluster/known_services.h"
 #include "cluster/resources.h"
 #include "verdict/rules.h"
@@ -218,6 +219,7 @@ placement_check(struct overview *o, struct service *s)
 {
     const struct xml_node *lost = nullptr; /* a member that does not work, and will not */
     const struct xml_node *failed = nullptr;
+    const struct xml_node *blocked = nullptr; /* an instance whose stop has failed */
     bool is_moving = false;
 
     s->active = simulation_node_of(present_instance(o, s->main));
@@ -227,6 +229,12 @@ placement_check(struct overview *o, struct service *s)
 
         s->changed_s = MAX(s->changed_s, last_change_s(o, s->members[i]));
         failed = failed == nullptr && has_failed(o, s->members[i]) ? s->members[i] : failed;
+        if (cib_is(now, "blocked", "true") && cib_is(now, "failed", "true") &&
+            xml_select(o->cib->status,
+                       "*/lrm/*/*[@id='%s']/*[@operation='stop'][" OPERATION_IS_FAILURE "]",
+                       resource_id(s->members[i])) != nullptr) {
+            blocked = now;
+        }
         if (next == nullptr) {
             lost = lost == nullptr || resource_is_promotable(s->members[i]) ? s->members[i] : lost;
         } else if (!works(o, now) ||
@@ -235,7 +243,11 @@ placement_check(struct overview *o, struct service *s)
         }
     }
     check_managed(o, s);
-    if (lost != nullptr) {
+    if (blocked != nullptr) {
+        s->state = SERVICE_DOWN;
+        FINDING(&o->findings, "service-blocked", "resource", resource_id(blocked), "active",
+                simulation_node_of(blocked));
+    } else if (lost != nullptr) {
         s->state = explain_stop(o, s, lost);
     } else if (failed != nullptr) {
         s->state = SERVICE_DOWN;

@@ -8,6 +8,14 @@
     <details>If there is no other finding, constraints or scores exclude all nodes: crm_simulate -sL shows the scores.</details>
     <details-ja>他に検出項目がなければ、制約やスコアによって全ノードが除外されています。スコアは crm_simulate -sL で確認できます。</details-ja>
   </finding>
+  <finding id="service-blocked" scope="resource" severity="error" clients="lost">
+    <cause>the stop of {resource} has failed on {active}, where it may still run; Pacemaker starts it on no node</cause>
+    <cause-ja>{active} で {resource} の停止に失敗しました。そのノードで動き続けている可能性があり、どのノードでも起動されません</cause-ja>
+    <remedy>end it on {active} by hand; then run crm_resource --cleanup --resource {resource} --node {active}</remedy>
+    <remedy-ja>{active} で手動で終了させてから、crm_resource --cleanup --resource {resource} --node {active} を実行する</remedy-ja>
+    <details>A failed stop blocks a service that has the key with, or on-fail=block, instead of fencing its node.</details>
+    <details-ja>キー with または on-fail=block を指定したサービスは、停止に失敗してもノードをフェンシングせず、ブロックされます。</details-ja>
+  </finding>
   <finding id="service-held-back" scope="resource" severity="error" clients="lost">
     <cause>{service} does not run, because it waits for {first}, which does not run</cause>
     <cause-ja>{service} は、停止している {first} を待っているため、起動できません</cause-ja>

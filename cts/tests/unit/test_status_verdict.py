@@ -457,6 +457,25 @@ def test_plan_that_ends_halfway_is_a_move() -> None:
     assert "service-moving" in problems(judged(ET.tostring(root, encoding="unicode")))
 
 
+def test_blocked_service_is_not_said_to_recover():
+    root = snapshot("healthy")
+    primitive = root.find(".//primitive[@id='vip']")
+    for op in primitive.findall("operations/op[@name='stop']"):
+        primitive.find("operations").remove(op)
+    stop = {"id": "o", "name": "stop", "interval": "0", "on-fail": "block"}
+    ET.SubElement(primitive.find("operations"), "op", stop)
+    history = root.find(".//lrm_resource[@id='vip']/*[@operation='start']/..")
+    last = history.find("*[@operation='start']")
+    last.attrib |= {"operation": "stop", "operation_key": "vip_stop_0", "call-id": "999"}
+    last.attrib |= {"rc-code": "1", "transition-magic": f"0:1;{last.get('transition-key')}"}
+    ET.SubElement(history, "lrm_rsc_op", last.attrib | {"id": "vip_last_failure_0"})
+    counts = root.find(".//node_state[@uname='n1']/transient_attributes/*")
+    for name, value in (("fail-count", "INFINITY"), ("last-failure", last.get("last-rc-change"))):
+        ET.SubElement(counts, "nvpair", id=name, name=f"{name}-vip#stop_0", value=value)
+    found = problems(judged(ET.tostring(root, encoding="unicode")))
+    assert "service-blocked" in found and "service-recovering" not in found
+
+
 @pytest.mark.parametrize(
     ("before_s", "code"), [(5, CRITICAL), (3600, WARNING)], ids=["its cause", "long ago"]
 )
