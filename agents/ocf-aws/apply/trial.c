@@ -3,6 +3,7 @@
  */
 #include "apply/system.h"
 #include "base/program.h"
+#include "cluster/failed_operation.h"
 #include "cluster/resources.h"
 #include "cluster/services.h"
 #include "cluster/simulation.h"
@@ -123,6 +124,31 @@ note_actions(struct system *s, const struct xml_node *actions)
     }
 }
 
+/* A change can make Pacemaker forget the failure, try the stop again, and fence the node. */
+static const char *
+check_stops(const struct system *s)
+{
+    for (const struct xml_node **op =
+             SELECT(s->live.status, "*/lrm/*/*/*[@operation='stop'][%s]", OPERATION_IS_FAILURE);
+         *op != nullptr; op++) {
+        const char *id = resource_id(xml_parent(*op));
+
+        if ((list_has(s->effects.touched, id) || list_has(s->effects.affected, id)) &&
+            xml_select(*op,
+                       "ancestor::node_state//nvpair[@name='fail-count-%s#stop_0'][@value!='0']",
+                       id) != nullptr) {
+            return PROBLEM(
+                s->t,
+                "the stop of %s has failed, and it may still run; first do what "
+                "\"ocf-aws status\" says",
+                "%s の停止に失敗しており、動き続けている可能性があります。先に \"ocf-aws "
+                "status\" が示す対処を行ってください",
+                id);
+        }
+    }
+    return nullptr;
+}
+
 const char *
 trial_schedule(struct system *s)
 {
@@ -135,6 +161,7 @@ trial_schedule(struct system *s)
     if (s->effects.touched.n + s->effects.affected.n == 0) {
         return nullptr;
     }
+    PASS_PROBLEM(check_stops(s));
     if (strverscmp(A(xml_parent(s->live.root), "validate-with"), "pacemaker-3.7") < 0) {
         return PROBLEM(s->t,
                        "the configuration of the cluster has an old schema; first run: cibadmin "

@@ -784,6 +784,15 @@ def test_failed_stop_of_a_job_neither_fences_nor_holds_its_host(empty, host, ser
     assert "block" not in empty.file.read_text()
 
 
+def test_blocked_job_is_not_changed(empty):
+    job = TIMER | {"with": "web"}
+    empty.apply({"web": WEB, "nightly": job})
+    empty.settle(f"--op-inject=nightly-service_stop_0@{empty.places()['nightly-service']}=1")
+    refusal = empty.refusal({"nightly": job | {"needs": "web"}})
+    assert "the stop of nightly-service has failed" in refusal
+    empty.apply({"shop": SHOP})
+
+
 def test_replicated_database_cannot_need_another_service(empty):
     assert "take after" in empty.refusal({"web": REPLICATED | {"needs": "shop"}, "shop": SHOP})
 
